@@ -1,6 +1,6 @@
 """Print what the installed Conclave offers to its users, a line each, sorted:
 
-    python tests/released/surface.py > tests/released/released.txt
+    python tests/released/surface.py > tests/released/VERSION/surface.txt
 
 Names with their parameters, subcommands with their options, the keys of suites, logs and ``--json``. All of it is asked
 as a user would, from imports, help, output and messages, so that modules may move.

@@ -1,4 +1,4 @@
-"""What a release offers goes on working: ``released.txt`` has it, a line each. Lines may be added, none may go.
+"""What a release offers goes on working: its ``surface.txt`` has it, a line each. None of them may go.
 
 A name that should go stays as an alias whose documentation says what took its place.
 """
@@ -66,8 +66,10 @@ def broken(old: set[str], new: set[str]) -> list[str]:
 def test_all_that_was_released_goes_on_working() -> None:
     done = subprocess.run([sys.executable, HERE / "surface.py"], capture_output=True, text=True, timeout=120)
     assert done.returncode == 0, done.stderr
-    released = set((HERE / "released.txt").read_text().splitlines())
-    assert broken(released, set(done.stdout.splitlines())) == [], "gone or changed since a release"
+    offered = set(done.stdout.splitlines())
+    releases = {path.parent.name: set(path.read_text().splitlines()) for path in HERE.glob("*/surface.txt")}
+    assert len(releases) >= 2
+    assert {name: gone for name, lines in releases.items() if (gone := broken(lines, offered))} == {}
 
 
 @pytest.mark.parametrize(
