@@ -3,6 +3,7 @@
 from conclave.base.errors import (
     Beyond,
     ConclaveError,
+    ConclaveWarning,
     Disabled,
     ModelFault,
     ModelMistake,
@@ -10,4 +11,13 @@ from conclave.base.errors import (
     UsageError,
 )
 
-__all__ = ["Beyond", "ConclaveError", "Disabled", "ModelFault", "ModelMistake", "Position", "UsageError"]
+__all__ = [
+    "Beyond",
+    "ConclaveError",
+    "ConclaveWarning",
+    "Disabled",
+    "ModelFault",
+    "ModelMistake",
+    "Position",
+    "UsageError",
+]

@@ -69,6 +69,10 @@ class ModelFault(ConclaveError):
         super().__init__(f"{position}: {problem}" if position else problem)
 
 
+class ConclaveWarning(UserWarning):
+    """The category of Python warnings about a model whose verdicts may not mean what its author thinks."""
+
+
 class Disabled(Exception):
     """Raised by ``when`` where its condition is false: the step is not possible in this state."""
 

@@ -20,6 +20,7 @@ from conclave.checking.unknown_verdicts import nothing_known
 from conclave.compiler.feasible import demand_few_initial
 from conclave.language.formula import Formula
 from conclave.language.properties import NO_MODEL_ERROR
+from conclave.language.warnings import distinct, warnings_of
 from conclave.runs.request import Option, Request
 from conclave.runs.verdict import Run
 
@@ -90,9 +91,10 @@ def ask(request: Request, name: str = EXPLORER) -> Run:
         raise UsageError(f"--{option.replace('_', '-')} does not work with --engine {name}: {whose}")
     try:
         with time_limit(request.deadline):
-            return _with_open(request, name, engine.answer(request))
+            run = _with_open(request, name, engine.answer(request))
     except GaveUp as problem:  # where nobody expected that time could run out
-        return nothing_known(request, name, f"{problem}; give more with --seconds")
+        run = nothing_known(request, name, f"{problem}; give more with --seconds")
+    return replace(run, warnings=distinct([*run.warnings, *warnings_of(request.model, run.model)]))
 
 
 def ask_default(request: Request) -> Run:

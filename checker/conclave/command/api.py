@@ -50,6 +50,7 @@ def check(
     from conclave.base.errors import UsageError
     from conclave.checking.engine import ask, ask_default, options_of_engines
     from conclave.checking.simplify_counterexample import retold
+    from conclave.language.warnings import issue
     from conclave.reports import notebook  # noqa: F401 - draws what is returned
     from conclave.runs.memory_limit import default_memory, parse_memory
     from conclave.runs.request import Request
@@ -71,7 +72,9 @@ def check(
         threads,
         options or {},
     )
-    return retold(ask_default(request) if engine is _ANY_ENGINE else ask(request, engine))
+    run = retold(ask_default(request) if engine is _ANY_ENGINE else ask(request, engine))
+    issue(run.warnings)
+    return run
 
 
 def _found(model: type[Model] | Model | str | PathLike[str]) -> tuple[str, type[Model]]:

@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 from conclave.base.errors import Position
+from conclave.language.warnings import ModelWarning
 from conclave.runs.chances import Chances, Value
 from conclave.runs.trace import Trace
 from conclave.runs.verdict import Bound, Cost, Run, Verdict
@@ -41,7 +42,14 @@ def run_as_dict(run: Run) -> dict[str, Any]:
     if run.chances is not None:
         result["chances"] = chances_as_dict(run.chances)
     result["notes"] = list(run.remarks)
+    result["warnings"] = [warning_as_dict(warning) for warning in run.warnings]
     return result
+
+
+def warning_as_dict(warning: ModelWarning) -> dict[str, Any]:
+    """A warning; its position is null where it has none."""
+    position = warning.position and position_as_dict(warning.position)
+    return {"kind": warning.kind, "problem": warning.problem, "remedy": warning.remedy, "position": position}
 
 
 def verdict_as_dict(verdict: Verdict) -> dict[str, Any]:

@@ -88,6 +88,7 @@ class ConfigurationTest(pytest.Item):
     def runtest(self) -> None:
         """Check it, with this process's share of the cores and the memory."""
         from conclave.checking.suites.check_suites import Plan, check_one
+        from conclave.language.warnings import issue
         from conclave.runs.memory_limit import default_memory
 
         workers = int(os.environ.get("PYTEST_XDIST_WORKER_COUNT", "1"))
@@ -95,6 +96,7 @@ class ConfigurationTest(pytest.Item):
         checked = check_one(self.configuration, Plan(default_memory() // workers, threads=threads))
         if checked.interrupted:
             raise KeyboardInterrupt
+        issue(checked.warnings)
         if not checked.as_expected:
             raise Unexpected(f"{os.path.relpath(self.path)}:{self.line + 1}", checked)
 

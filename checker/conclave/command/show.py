@@ -9,6 +9,7 @@ from typing import Any
 from conclave.command.terminal import filled, fits_terminal, paint, terminal_width
 from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR
+from conclave.language.warnings import ModelWarning
 from conclave.runs.choose import state_properties, temporal_properties
 from conclave.runs.trace import Trace
 from conclave.runs.verdict import Cost, Figures, Outcome, Run, Verdict, grouped
@@ -55,7 +56,7 @@ def counterexamples(run: Run, everything: bool, told: Collection[str]) -> tuple[
 
 
 def verdicts_text(run: Run) -> str:
-    """A line for each verdict; a reason that several share stands below them, once."""
+    """A line for each verdict; a reason that several share stands below them, once, as do the warnings."""
     width = max((len(verdict.property) for verdict in run.verdicts), default=0)
     unknown: dict[str, list[str]] = {}
     for verdict in run.verdicts:
@@ -66,9 +67,19 @@ def verdicts_text(run: Run) -> str:
     for verdict in run.verdicts:
         words = paint("unknown", Outcome.UNKNOWN) if verdict.reason in shared else _words(verdict)
         lines.append(filled(words, f"  {mark(verdict.outcome)} {verdict.property:<{width}}  ", width + 6))
+    lines += map(warning_text, run.warnings)
     for reason, names in shared.items():
         about = f" ({', '.join(names)})" if len(shared) > 1 else ""
         lines.append(filled(reason, f"\nunknown{about}: "))
+    return "\n".join(lines)
+
+
+def warning_text(warning: ModelWarning, indent: int = 2) -> str:
+    """A warning: its place and problem, and below them the remedy."""
+    place = f"{warning.position}: " if warning.position else ""
+    start = f"{' ' * indent}{paint('warning', Outcome.UNKNOWN)}: "
+    lines = [filled(printable(place + warning.problem), start, indent + 4)]
+    lines += [filled(printable(warning.remedy), " " * (indent + 4), indent + 4)] if warning.remedy else []
     return "\n".join(lines)
 
 

@@ -11,7 +11,9 @@ from typing import Any
 from conclave.checking.suites.compare import A_REASON, Checked
 from conclave.checking.suites.comparison_files import Compared
 from conclave.checking.suites.suite import Configuration, suite_files
+from conclave.command.show import warning_text
 from conclave.command.terminal import paint
+from conclave.language.warnings import ModelWarning, distinct
 from conclave.runs.verdict import Outcome, Run, grouped
 
 _SIGNS = {"less": "<", "equal": "=", "more": ">", "unknown": "?"}
@@ -23,6 +25,7 @@ class Table:
     def __init__(self, configurations: Sequence[Configuration]) -> None:
         self._width = max(len(one.name) for one in configurations)
         self._suite: Path | None = None
+        self._warned: set[ModelWarning] = set()
 
     def row(self, checked: Checked) -> None:
         """Print one configuration."""
@@ -34,6 +37,10 @@ class Table:
         print(f"  {sign} {one.name:<{self._width}}  {_found(checked)}", flush=True)
         for difference in checked.differences:
             print(f"       {paint('differs', Outcome.VIOLATED)}: {difference}")
+        for warning in checked.warnings:
+            again = ModelWarning(warning.kind, "as above", "", warning.position)
+            print(warning_text(again if warning.position and warning in self._warned else warning, 7))
+            self._warned.add(warning)
         if checked.mistake:
             print(indent(checked.mistake, " " * 7))
 
@@ -51,6 +58,12 @@ class Table:
         )
         if left_out:
             print(f"large configurations skipped: {left_out}; add --large to check them")
+        warnings = distinct(warning for one in found for warning in one.warnings)
+        if warnings:
+            print(paint(f"{len(warnings)} warning{'s' * (len(warnings) > 1)}", Outcome.UNKNOWN))
+            for warning in warnings:
+                if warning not in self._warned:  # --watch leaves out the rows that have not changed
+                    print(warning_text(warning))
         if different:
             print(paint(f"{len(different)} not as expected", Outcome.VIOLATED))
             for one in different:

@@ -12,7 +12,7 @@ from collections.abc import Sequence
 from conclave.reports.chances_section import chances_section
 from conclave.reports.evidence import ending, mark
 from conclave.reports.markup import NOTHING, Markup, element, join
-from conclave.reports.page import paragraph
+from conclave.reports.page import paragraph, warning_boxes
 from conclave.reports.resources import resource
 from conclave.reports.sequence_svg import sequence_svg
 from conclave.reports.text import trace_text
@@ -46,7 +46,8 @@ def run_html(run: Run) -> str:
     ]
     notes = [paragraph(f"Note: {note}") for note in run.remarks]
     likely = NOTHING if run.chances is None else chances_section(run.chances)
-    return _framed(join([element("strong", run.title), element("table", *table), likely, *notes, *diagrams]))
+    verdicts = [element("strong", run.title), element("table", *table), warning_boxes(run.warnings)]
+    return _framed(join([*verdicts, likely, *notes, *diagrams]))
 
 
 def _listed(verdicts: Sequence[Verdict]) -> str:

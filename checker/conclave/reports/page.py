@@ -6,9 +6,11 @@ import base64
 import hashlib
 from collections.abc import Sequence
 
-from conclave.reports.markup import NOTHING, Markup, element
+from conclave.language.warnings import ModelWarning
+from conclave.reports.markup import NOTHING, Markup, element, join
 from conclave.reports.resources import resource
 from conclave.runs.verdict import grouped
+from conclave.runs.words import place_words
 
 _STYLES = ("colors.css", "dark.css", "marks.css", "sequence.css", "page.css")
 
@@ -56,6 +58,21 @@ def page(
 def paragraph(text: str, class_: str | None = None) -> Markup:
     """A paragraph; nothing for empty text."""
     return element("p", text, class_=class_) if text else NOTHING
+
+
+def warning_boxes(warnings: Sequence[ModelWarning]) -> Markup:
+    """A box for each warning."""
+    return join(
+        element(
+            "p",
+            element("strong", "Warning: "),
+            join([element("code", place_words(one.position)), ": "]) if one.position else "",
+            one.words,
+            class_="warning",
+            role="note",
+        )
+        for one in warnings
+    )
 
 
 def slug(text: str) -> str:

@@ -7,7 +7,7 @@ import inspect
 from conclave.reports.chances_section import chances_section
 from conclave.reports.evidence import chip, evidence_section, mark
 from conclave.reports.markup import NOTHING, Markup, element, join
-from conclave.reports.page import page, paragraph, plural, slug
+from conclave.reports.page import page, paragraph, plural, slug, warning_boxes
 from conclave.reports.quantity_words import cost_words, extremes
 from conclave.reports.resources import resource
 from conclave.reports.sequence_svg import sequence_svg
@@ -30,6 +30,7 @@ def run_report(run: Run) -> str:
         element("h1", run.title),
         paragraph(_summary(run), "muted"),
         element("nav", *(chip(*one) for one in zip(run.verdicts, identities, strict=True)), class_="chips"),
+        warning_boxes(run.warnings),
         NOTHING if run.chances is None else chances_section(run.chances),
         _evidence(run, identities, explorer),
         element("h2", "What was checked"),

@@ -7,10 +7,10 @@ from typing import Any
 
 from conclave.reports.evidence import evidence_body, evidence_section, mark
 from conclave.reports.markup import Markup, element, join, packed
-from conclave.reports.page import page, paragraph, plural
+from conclave.reports.page import page, paragraph, plural, warning_boxes
 from conclave.reports.run_page import evidence_ids, report_script, run_figures
 from conclave.reports.standalone.in_report import Explorer, explorer_of, scripts_of
-from conclave.reports.suite_rows import SuiteRow, by_model, properties_of, words_of
+from conclave.reports.suite_rows import SuiteRow, by_model, properties_of, warnings_in, words_of
 from conclave.runs.verdict import Outcome, Verdict
 
 _MOST_MODELS = 10
@@ -29,6 +29,7 @@ def suite_report(rows: Sequence[SuiteRow]) -> str:
         "main",
         element("h1", _TITLE),
         paragraph(words_of(rows), "reason"),
+        warning_boxes(warnings_in(rows)),
         _matrix(rows, properties, ids),
         _key(rows),
         _sections(rows, ids, explorers),

@@ -7,6 +7,7 @@ from dataclasses import dataclass, field
 
 from conclave.base.errors import Position
 from conclave.language.source_places import place_of_class
+from conclave.language.warnings import ModelWarning, distinct
 from conclave.runs.verdict import Outcome, Run, Verdict, grouped
 
 
@@ -65,6 +66,11 @@ def _concerns(what: str, name: str) -> bool:
 def properties_of(rows: Sequence[SuiteRow]) -> list[str]:
     """The properties of all rows, in the order in which they first occur."""
     return list(dict.fromkeys(verdict.property for row in rows for verdict in row.verdicts))
+
+
+def warnings_in(rows: Sequence[SuiteRow]) -> tuple[ModelWarning, ...]:
+    """The warnings about the models of all rows, each once."""
+    return distinct(warning for row in rows if row.run is not None for warning in row.run.warnings)
 
 
 def by_model(rows: Sequence[SuiteRow]) -> Iterator[tuple[str, list[SuiteRow]]]:

@@ -13,6 +13,7 @@ from conclave.base.errors import Position, UsageError
 from conclave.language.model import Model
 from conclave.language.parameter_words import titled
 from conclave.language.properties import Property, TemporalProperty
+from conclave.language.warnings import ModelWarning
 from conclave.runs.claims import plain
 from conclave.runs.pictures import picture
 from conclave.runs.trace import Trace
@@ -217,6 +218,8 @@ class Run:
     """Whether somebody stopped the work before its end."""
     left_out: Mapping[str, str] = field(default_factory=dict)
     """Properties that are not asked with these parameters, and what is lacking."""
+    warnings: tuple[ModelWarning, ...] = ()
+    """Why the verdicts may be about something other than the author of the model meant."""
 
     @property
     def holds(self) -> bool:
@@ -258,7 +261,8 @@ class Run:
     def __repr__(self) -> str:
         count = Counter(verdict.outcome for verdict in self.verdicts)
         words = ", ".join(f"{number} {outcome.value}" for outcome, number in count.items())
-        return f"<{self.title}: {words}>"
+        warned = f", {len(self.warnings)} warning{'s' * (len(self.warnings) > 1)}" if self.warnings else ""
+        return f"<{self.title}: {words}{warned}>"
 
     def _repr_html_(self) -> str | None:
         return picture(self)

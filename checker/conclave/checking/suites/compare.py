@@ -8,6 +8,7 @@ from dataclasses import dataclass, replace
 from conclave.base.errors import UsageError
 from conclave.checking.suites.cross_check import Contradiction, contradictions
 from conclave.checking.suites.suite import SIZES, UNTIL, Configuration
+from conclave.language.warnings import ModelWarning
 from conclave.runs.claims import not_claimed
 from conclave.runs.verdict import AT_FIRST, Bound, Outcome, Run, Verdict
 
@@ -46,6 +47,11 @@ class Checked:
     def as_expected(self) -> bool:
         """Whether there is no difference."""
         return not self.differences and not self.mistake
+
+    @property
+    def warnings(self) -> tuple[ModelWarning, ...]:
+        """The warnings about the model; they are no difference."""
+        return () if self.run is None else self.run.warnings
 
     @property
     def interrupted(self) -> bool:

@@ -2,12 +2,15 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
+
+from conclave.language.warnings import ModelWarning
 from conclave.reports.markup import element
-from conclave.reports.page import page, paragraph
+from conclave.reports.page import page, paragraph, warning_boxes
 from conclave.reports.resources import resource
 
 
-def live_page(title: str, summary: str, model: str = "") -> str:
+def live_page(title: str, summary: str, model: str = "", warnings: Sequence[ModelWarning] = ()) -> str:
     """The page on which one explores a model.
 
     Its client asks ``askModel`` for everything but the name: a server, or the script of ``model``, which makes the page
@@ -25,6 +28,7 @@ def live_page(title: str, summary: str, model: str = "") -> str:
         element("h1", title),
         paragraph(summary, "muted"),
         element("nav", class_="chips"),
+        warning_boxes(warnings),
         element("div", class_="start"),
         element("details", element("summary", "Search for a state"), element("div", class_="tools"), class_="search"),
         element("p", class_="said", role="status", hidden=True),

@@ -16,6 +16,7 @@ from http import HTTPStatus
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from typing import Any
 
+from conclave.language.warnings import warnings_of
 from conclave.reports.live.live_page import live_page
 from conclave.reports.live.session import Session
 
@@ -33,7 +34,7 @@ class LiveServer(ThreadingHTTPServer):
         super().__init__((HOST, port), _Handler)
         self.session = session
         self.token = secrets.token_urlsafe(24)
-        self.page = live_page(title, summary).encode()
+        self.page = live_page(title, summary, warnings=warnings_of(session.model)).encode()
 
     @property
     def address(self) -> str:

@@ -45,6 +45,7 @@ class Session:
         properties: Sequence[Property] = (),
         check: Callable[[], Run] | None = None,
     ) -> None:
+        self.model = model
         self._walk = Walk(model)
         self._lock = threading.Lock()
         self._checking = threading.Lock()

@@ -8,7 +8,7 @@ from itertools import zip_longest
 from conclave.base.errors import Position
 from conclave.language.source_places import place_of_class
 from conclave.reports.output import Output
-from conclave.reports.suite_rows import SuiteRow, position_of
+from conclave.reports.suite_rows import SuiteRow, position_of, warnings_in
 from conclave.runs.words import printable
 
 _MOST = 10
@@ -16,7 +16,7 @@ _MOST = 10
 
 
 def annotation_lines(rows: Sequence[SuiteRow]) -> list[str]:
-    """A line ``::error file=…,line=…,title=…::…`` for each difference; nothing where all is as expected.
+    """A line ``::error file=…,line=…,title=…::…`` for each difference, and a ``::warning`` for each warning.
 
     If there are too many, each configuration has its first one before any has a second.
     """
@@ -25,7 +25,7 @@ def annotation_lines(rows: Sequence[SuiteRow]) -> list[str]:
     if len(found) > _MOST:
         found = [one for turn in zip_longest(*by_row) for one in turn if one is not None]
         found[_MOST - 1 :] = [_error(None, "more", f"{len(found) - _MOST + 1} further differences")]
-    return found
+    return [*found, *(_error(one.position, one.kind, one.words, "warning") for one in warnings_in(rows))]
 
 
 def _of_row(row: SuiteRow) -> Iterator[str]:
@@ -42,11 +42,11 @@ def _of_row(row: SuiteRow) -> Iterator[str]:
         yield _error(place_of_class(type(row.run.model)), row.title, f"{words} ({row.run.title})")
 
 
-def _error(position: Position | None, title: str, words: str) -> str:
+def _error(position: Position | None, title: str, words: str, level: str = "error") -> str:
     parts = [f"title={_escaped(printable(title), True)}"]
     if position is not None:
         parts = [f"file={_escaped(position.short_file, True)}", f"line={position.line}", *parts]
-    return f"::error {','.join(parts)}::{_escaped(printable(words))}"
+    return f"::{level} {','.join(parts)}::{_escaped(printable(words))}"
 
 
 def _escaped(text: str, in_property: bool = False) -> str:

@@ -52,6 +52,9 @@ def _cases(suite: ElementTree.Element, row: SuiteRow) -> None:
     if others:
         failure = ElementTree.SubElement(case, "failure", message=printable("; ".join(others)))
         failure.text = printable("\n".join(others))
+    if row.run.warnings:
+        warnings = "\n".join(f"warning: {warning}" for warning in row.run.warnings)
+        ElementTree.SubElement(case, "system-err").text = printable(warnings)
 
 
 def _case(suite: ElementTree.Element, row: SuiteRow, name: str, seconds: float = 0.0) -> ElementTree.Element:

@@ -7,7 +7,7 @@ import re
 from collections.abc import Sequence
 
 from conclave.reports.output import Output
-from conclave.reports.suite_rows import SuiteRow, by_model, position_of, properties_of, words_of
+from conclave.reports.suite_rows import SuiteRow, by_model, position_of, properties_of, warnings_in, words_of
 from conclave.reports.text import trace_text
 from conclave.runs.verdict import Outcome, Verdict
 from conclave.runs.words import printable
@@ -20,7 +20,8 @@ _MOST_LINES = 400
 def summary_markdown(rows: Sequence[SuiteRow]) -> str:
     """The summary. What differs comes first, each difference with the run that shows it, folded."""
     sign = "✅" if all(row.as_expected for row in rows) else "❌"
-    parts = [f"## {sign} {words_of(rows)}", *_differences(rows), *_matrices(rows)]
+    warnings = [f"⚠️ **Warning:** {_text(str(warning))}" for warning in warnings_in(rows)]
+    parts = [f"## {sign} {words_of(rows)}", *warnings, *_differences(rows), *_matrices(rows)]
     return "\n\n".join(parts) + "\n"
 
 

@@ -15,6 +15,7 @@ from conclave.compiler.system import count_initial
 from conclave.language.model import Model
 from conclave.language.parameter_words import title_of
 from conclave.language.properties import NO_MODEL_ERROR
+from conclave.language.warnings import warnings_of
 from conclave.reports.live.live_page import client, live_page
 from conclave.reports.live.walk import MOST_INITIAL, Walk
 from conclave.reports.markup import element
@@ -76,7 +77,7 @@ def standalone_page(
     data = ModelData(system, properties, title, _told(model, check(names)) if names else ())
     summary = " ".join((type(model).__doc__ or "").split("\n\n")[0].split())
     script = program(data)
-    return StandalonePage(title, live_page(title, summary, script), (script, client()))
+    return StandalonePage(title, live_page(title, summary, script, warnings_of(model)), (script, client()))
 
 
 def program(data: ModelData) -> str:
