@@ -38,6 +38,12 @@ def test_a_suite_is_as_expected_and_recording_changes_nothing(kept: Path) -> Non
     assert (kept / "greeting.toml").read_bytes() == before
 
 
+def test_the_tests_of_a_new_project_pass(kept: Path) -> None:
+    command = [sys.executable, "-m", "pytest", "-p", "no:cacheprovider", "test_greeting.py"]
+    done = subprocess.run(command, capture_output=True, text=True, timeout=200)
+    assert done.returncode == 0, done.stdout + done.stderr
+
+
 @pytest.mark.parametrize("certificate", CERTIFICATES)
 def test_a_certificate_is_accepted(certificate: str) -> None:
     """By a process of its own, as for users: Z3 may write the same formula in another order after others."""
