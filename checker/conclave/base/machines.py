@@ -6,6 +6,7 @@ Ray is imported here alone, and only by those who ask for a cluster.
 from __future__ import annotations
 
 import hashlib
+import logging
 import os
 import pickle
 import re
@@ -96,7 +97,7 @@ def connected(address: str) -> Iterator[Any]:
     handler = signal.getsignal(signal.SIGTERM)
     try:
         _demand_answer(address)
-        ray.init(address=address, logging_level="error", log_to_driver=False)
+        ray.init(address=address, logging_level=logging.ERROR, log_to_driver=False)
     except (OSError, RuntimeError, ValueError) as problem:
         raise UsageError(_no_cluster(address, str(problem))) from None
     finally:

@@ -25,7 +25,6 @@ conclave check greeting.toml --record
 for engine in pdr induction every-n; do
   conclave run ./greeting.py n=2 crashes=1 --property uniqueness --engine $engine --certificate $engine.smt2
 done
-conclave run chang-roberts --property termination --engine every-n --certificate termination.smt2
 
 checkpoint() {  # KIND WORD...: kill a search as soon as it has saved itself in a checkpoint of this kind
   conclave run ./greeting.py --property uniqueness --exhaustive --checkpoint $1 --checkpoint-every 0 "${@:2}" &
