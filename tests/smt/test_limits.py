@@ -16,7 +16,8 @@ import pytest
 import z3
 
 from conclave.base.deadline import GaveUp, Interrupted, until
-from conclave.smt.limits import Limits, memory_limit, stopping
+from conclave.smt.limits import Limits
+from conclave.smt.solvers import memory_limit
 
 
 def hard(solver: object) -> None:
@@ -32,6 +33,9 @@ class Silent:
         self.reason = reason
 
     def set(self, *_: object) -> None:
+        pass
+
+    def interrupt(self) -> None:
         pass
 
     def check(self, *_: object) -> object:
@@ -125,19 +129,16 @@ def test_a_question_is_stopped(kind: Any) -> None:
     limits = Limits(100.0)
     solver = kind(limits)
     pigeons(solver, 14)
-    before = signal.set_wakeup_fd(-1)
-    with until(limits), stopping(limits), interrupted_soon(), pytest.raises(Interrupted):
+    with until(limits), interrupted_soon(), pytest.raises(Interrupted):
         limits.holds(solver)
     assert limits.is_interrupted and limits.is_told
-    assert signal.set_wakeup_fd(before) == -1
-    assert limits.at_work is None
 
 
 def test_a_question_after_that_is_answered() -> None:
     limits = Limits(100.0)
     solver = limits.solver()
     solver.add(z3.BitVec("x", 8) == 7)
-    with pytest.raises(Interrupted), until(limits), stopping(limits):
+    with pytest.raises(Interrupted), until(limits):
         os.kill(os.getpid(), signal.SIGINT)
         limits.holds(solver)
     assert Limits().holds(solver)
@@ -147,6 +148,6 @@ def test_nothing_is_left_behind() -> None:
     threads, files = threading.active_count(), len(os.listdir("/proc/self/fd"))
     for _ in range(3):
         limits = Limits()
-        with until(limits), stopping(limits):
-            pass
+        with until(limits):
+            assert limits.holds(limits.solver())
     assert (threading.active_count(), len(os.listdir("/proc/self/fd"))) == (threads, files)

@@ -79,19 +79,24 @@ def keep_going() -> None:
 
 
 @contextmanager
+def within(deadline: Deadline) -> Iterator[None]:
+    """As long as this lasts, ``keep_going`` asks this deadline, too; Ctrl-C does what it did."""
+    token = _deadlines.set((*_deadlines.get(), deadline))
+    try:
+        yield
+    finally:
+        _deadlines.reset(token)
+
+
+@contextmanager
 def until(deadline: Deadline) -> Iterator[None]:
     """As long as this lasts, ``keep_going`` asks this deadline, too, and Ctrl-C interrupts it.
 
     Raises ``Interrupted`` at the end if an interrupt was noted that nobody has asked about.
     """
-    outer = _deadlines.get()
-    deadline.is_interrupted |= any(one.is_interrupted for one in outer)
-    token = _deadlines.set((*outer, deadline))
-    try:
-        with _noting_interrupts():
-            yield
-    finally:
-        _deadlines.reset(token)
+    deadline.is_interrupted |= any(one.is_interrupted for one in _deadlines.get())
+    with within(deadline), _noting_interrupts():
+        yield
     if deadline.is_interrupted and not deadline.is_told:
         deadline.check_time()
 
@@ -110,11 +115,6 @@ def _noting_interrupts() -> Iterator[None]:
         yield
     finally:
         signal.signal(signal.SIGINT, signal.default_int_handler)
-
-
-def notes_interrupts() -> bool:
-    """Whether Ctrl-C is noted now."""
-    return signal.getsignal(signal.SIGINT) is _note
 
 
 def _note(number: int, frame: FrameType | None) -> None:
@@ -142,24 +142,42 @@ GRACE = 0.3
 """Seconds after a deadline in which work may end by itself."""
 
 
+@dataclass
+class _Alarm(Deadline):
+    """What SIGALRM is to the main thread, for the others: there it strikes only in ``keep_going``."""
+
+    def check_time(self) -> None:
+        if self.left == 0:
+            self.seconds = self.elapsed + GRACE
+            raise KeyboardInterrupt
+
+
 @contextmanager
 def time_limit(deadline: Deadline) -> Iterator[None]:
     """Work that goes on when the time is up is interrupted as by Ctrl-C; ``GaveUp`` if it does not answer that itself.
 
-    Only in the main thread, as signals are. Limits may be nested.
+    Limits may be nested.
     """
-    if deadline.left is None or threading.current_thread() is not threading.main_thread():
+    if deadline.left is None:
         yield
         return
-    started = time.perf_counter()
-    before = signal.signal(signal.SIGALRM, _time_is_up)
-    outer, again = signal.setitimer(signal.ITIMER_REAL, deadline.left + GRACE, GRACE)
+    is_main = threading.current_thread() is threading.main_thread()
     try:
-        yield
+        with _signalled(deadline.left + GRACE) if is_main else within(_Alarm(deadline.left + GRACE)):
+            yield
     except KeyboardInterrupt:
         if deadline.left:
             raise
         raise GaveUp(f"out of time after {deadline.elapsed:.0f} s") from None
+
+
+@contextmanager
+def _signalled(seconds: float) -> Iterator[None]:
+    started = time.perf_counter()
+    before = signal.signal(signal.SIGALRM, _time_is_up)
+    outer, again = signal.setitimer(signal.ITIMER_REAL, seconds, GRACE)
+    try:
+        yield
     finally:
         left = max(outer - (time.perf_counter() - started), 1e-3) if outer else 0.0
         signal.setitimer(signal.ITIMER_REAL, left, again)
@@ -180,6 +198,8 @@ def end_alarm() -> None:
     """The time limit in force interrupts nothing more: what is left to be done is short."""
     if threading.current_thread() is threading.main_thread():
         signal.setitimer(signal.ITIMER_REAL, 0)
+    for alarm in [one for one in _deadlines.get() if isinstance(one, _Alarm)][-1:]:
+        alarm.seconds = None
 
 
 def _as_interrupt(number: int, frame: FrameType | None) -> None:

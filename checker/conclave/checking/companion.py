@@ -166,7 +166,9 @@ def work() -> None:
     if loaded_from(asked.kind) != place.texts:  # edited since
         return
     from conclave.checking.suites.worker_results import to_bytes
+    from conclave.smt.sat import CadicalSolver
 
+    CadicalSolver.may_move = False
     has_same_text = bool(place.texts) or asked.kind.__module__.startswith("conclave.")
 
     def tell(verdict: Verdict) -> None:

@@ -1,6 +1,7 @@
 """The checker as Python functions: for scripts, notebooks and tests.
 
 Everything is imported where it is needed, since every model imports this package.
+Calls from several threads take turns.
 """
 
 from __future__ import annotations
@@ -8,6 +9,8 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping, Sequence
 from os import PathLike, fspath
 from typing import TYPE_CHECKING, Any
+
+from conclave.base.turns import INTERFACE
 
 if TYPE_CHECKING:
     from conclave.language.model import Model
@@ -23,6 +26,7 @@ class _Unchosen(str):
 _ANY_ENGINE = _Unchosen("explorer")
 
 
+@INTERFACE.taken_by
 def check(
     model: type[Model] | Model | str | PathLike[str],
     *,
@@ -107,6 +111,7 @@ def _bound(model: object, name: str, kind: type[Model], parameters: Mapping[str,
     return model
 
 
+@INTERFACE.taken_by
 def explore(model: type[Model] | Model | str | PathLike[str], **asked: Any) -> StandalonePage:
     """One page that explores a model by itself, as ``conclave explore --output`` writes it::
 
@@ -124,6 +129,7 @@ def explore(model: type[Model] | Model | str | PathLike[str], **asked: Any) -> S
     return standalone_page(name, bound, lambda names: check(kind, properties=names, **limits, **bound.parameters))
 
 
+@INTERFACE.taken_by
 def assert_holds(model: type[Model] | Model | str | PathLike[str], *properties: str, **asked: Any) -> None:
     """Raise ``AssertionError`` unless these properties hold, or all if none is named::
 
@@ -142,6 +148,7 @@ def assert_holds(model: type[Model] | Model | str | PathLike[str], *properties: 
         raise AssertionError("\n\n".join([failure_text(result), *empty]))
 
 
+@INTERFACE.taken_by
 def conformance(
     model: type[Model] | Model | str | PathLike[str],
     system: Callable[..., Any],

@@ -15,6 +15,7 @@ from typing import Any
 
 from llvmlite import binding
 
+from conclave.base.apart import command_for
 from conclave.base.deadline import keep_going
 from conclave.native.kernels.processor import this_processor
 
@@ -73,7 +74,7 @@ class CompiledApart:
             source.write(assembly.encode())
             source.seek(0)
             self._process = subprocess.Popen(
-                [sys.executable, "-c", f"from {__name__} import write_object; write_object()"],
+                command_for(write_object),
                 stdin=source,
                 stdout=self._code,
                 stderr=subprocess.DEVNULL,

@@ -9,17 +9,20 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
-from typing import Any
+from importlib.util import find_spec
 
 import z3
 
-from conclave.base.deadline import GaveUp, until
+from conclave.base.apart import Apart
+from conclave.base.deadline import GaveUp, until, within
 from conclave.smt.certificate import Origin, call, certificate, definition
+from conclave.smt.cvc5_solver import Cvc5
 from conclave.smt.goal import Goal
-from conclave.smt.limits import Limits, stopping
+from conclave.smt.limits import Limits
 from conclave.smt.numbers import Term, simplified
 from conclave.smt.obligations import first_unmet, obligations
 from conclave.smt.smtlib import NotSmtLib, commands, defined_name, sort_of, symbol, words
+from conclave.smt.solvers import session
 from conclave.smt.variables import StateVector
 
 Script = Sequence[tuple[str, str]]
@@ -38,7 +41,7 @@ def verify(text: str, goal: Goal, limits: Limits) -> CertificateCheck:
     """Check a certificate against the property of the model that it names; never raises for a bad one."""
     try:
         script = list(commands(text))
-        with until(limits), stopping(limits):
+        with session(), until(limits):
             difference = _difference(script, goal, limits)
             if difference is not None:
                 return CertificateCheck(False, difference)
@@ -124,32 +127,17 @@ def second_word(
 ) -> CertificateCheck:
     """What cvc5 says of the questions, where it is installed."""
     proved = f"{count} obligations proved"
-    try:
-        import cvc5
-    except ImportError:
+    if find_spec("cvc5") is None:
         return CertificateCheck(True, f"{proved} by Z3; cvc5 is not installed")
-    before = preamble(script)
-    for question in questions(script):
-        answer = _answer(cvc5, [*before, *question, "(check-sat)"], limits, options)
-        if answer != "unsat":
-            return CertificateCheck(False, f"cvc5 answers {answer}")
-    return CertificateCheck(True, f"{proved} by Z3 and cvc5")
-
-
-def _answer(cvc5: Any, parts: Sequence[str], limits: Limits, options: Sequence[tuple[str, str]]) -> str:
-    """The answer of cvc5 to a script with one question; by default all bits at once."""
-    solver = cvc5.Solver()
-    for option in options:
-        solver.setOption(*option)
-    if limits.seconds is not None:
-        solver.setOption("tlimit-per", str(max(1, int(1000 * (limits.seconds - limits.elapsed)))))
-    parser = cvc5.InputParser(solver)
-    parser.setStringInput(cvc5.InputLanguage.SMT_LIB_2_6, "\n".join(parts), "certificate")
-    symbols = parser.getSymbolManager()
-    output = ""
+    before, cvc5 = preamble(script), Apart(Cvc5)
     try:
-        while not (command := parser.nextCommand()).isNull():
-            output += str(command.invoke(solver, symbols))
-    except RuntimeError as problem:
-        return f"with an error: {problem}"
-    return output.strip()
+        with within(limits):
+            for question in questions(script):
+                answer = cvc5.call("answer", "\n".join([*before, *question, "(check-sat)"]), options)
+                if answer != "unsat":
+                    return CertificateCheck(False, f"cvc5 answers {answer}")
+    except GaveUp as problem:
+        return CertificateCheck(False, f"cvc5 did not decide all obligations: {problem}")
+    finally:
+        cvc5.close()
+    return CertificateCheck(True, f"{proved} by Z3 and cvc5")

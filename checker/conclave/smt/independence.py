@@ -12,6 +12,7 @@ import z3
 from conclave.base.deadline import keep_going
 from conclave.smt.encoding import EncodedInstance, Encoding
 from conclave.smt.limits import SEED
+from conclave.smt.solvers import check
 from conclave.smt.system_circuit import Move, SystemCircuit
 
 MOST_WORK = 1_000_000
@@ -50,16 +51,14 @@ class _Exchange:
         self._solver = z3.SolverFor("QF_BV")
         self._solver.set("random_seed", SEED)
         self._solver.set("rlimit", MOST_WORK)
-        self._solver.set("ctrl_c", False)  # the next who asks is told, which is soon enough
         self._solver.add(encoding.well_typed)
 
     def is_possible(self, one: Move, other: Move) -> bool:
         """Whether both orders are possible, and lead to the same state."""
-        keep_going()
         a, b = (self._encoding.instances[move.instance] for move in (one, other))
         self._solver.push()
         self._solver.add(a.enabled, b.enabled, z3.Not(self._same(a, b)))
-        answer = self._solver.check()
+        answer = check(self._solver)
         self._solver.pop()
         return bool(answer == z3.unsat)
 

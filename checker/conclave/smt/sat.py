@@ -8,13 +8,17 @@ from __future__ import annotations
 from abc import ABC, abstractmethod
 from collections.abc import Iterable, Sequence
 from importlib.util import find_spec
-from typing import Any
+from typing import Any, ClassVar
 
 import z3
 from z3 import z3core
 
+from conclave.base.apart import Apart
+from conclave.base.deadline import keep_going, within
+from conclave.smt.cadical import Cadical
 from conclave.smt.circuit import FALSE, TRUE, Circuit, Literal
 from conclave.smt.limits import NO_LIMIT, Limits, TooHard
+from conclave.smt.solvers import stoppable
 
 HARD = 20_000
 """A question that leads to so many conflicts is hard."""
@@ -40,6 +44,9 @@ class SatSolver(ABC):
     @abstractmethod
     def value(self, variable: int) -> bool:
         """What a variable is where the last question has been answered with yes."""
+
+    def close(self) -> None:  # noqa: B027
+        """Free what Python's garbage collector would free too late."""
 
 
 class Z3Solver(SatSolver):
@@ -84,33 +91,57 @@ class Z3Solver(SatSolver):
 
 
 CONFLICTS = 10_000
-"""After so many conflicts CaDiCaL stops for a moment, so that Ctrl-C and the time limit are heeded."""
+"""After so many conflicts CaDiCaL returns, and is asked again."""
+QUICK_CONFLICTS, QUICK_CLAUSES = 3_000, 200_000
+"""With no more than these, CaDiCaL returns within half a second."""
 
 
 class CadicalSolver(SatSolver):
-    """CaDiCaL (A. Biere et al.), by way of PySAT."""
+    """CaDiCaL, which cannot be interrupted: once a question may take long, it moves to a process that can be killed."""
+
+    may_move: ClassVar[bool] = True
+    """False in a process that is itself killed when it is late."""
 
     def __init__(self, limits: Limits) -> None:
-        from pysat.solvers import Solver
-
         self.limits = limits
-        self._solver = Solver(name="cadical195")
+        self._solver: Cadical | Apart = Cadical()
+        self._clauses: list[tuple[int, ...]] = []
+        self._added = 0
         self._model: list[int] = []
 
     def add(self, clause: Sequence[int]) -> None:
-        self._solver.add_clause(clause)
+        self._clauses.append(tuple(clause))
 
     def holds(self, assumptions: Sequence[int]) -> bool:
-        answer, tries = None, 0
-        while answer is None:
-            self.limits.check_time()
-            if tries * CONFLICTS >= self.most:
-                raise TooHard("a question has become hard")
-            self._solver.conf_budget(min(CONFLICTS, self.most))
-            answer = self._solver.solve_limited(assumptions=assumptions)
-            tries += 1
-        self._model = self._solver.get_model() if answer else []
-        return bool(answer)
+        spent = 0
+        with within(self.limits):
+            while True:
+                keep_going()
+                if spent >= self.most:
+                    raise TooHard("a question has become hard")
+                is_slow = spent > 0 or len(self._clauses) > QUICK_CLAUSES
+                conflicts = min(CONFLICTS if is_slow else QUICK_CONFLICTS, self.most - spent)
+                answer, self._model = self._solve(assumptions, conflicts, is_slow)
+                if answer is not None:
+                    return answer
+                spent += conflicts
+
+    def _solve(self, assumptions: Sequence[int], conflicts: int, is_slow: bool) -> tuple[bool | None, list[int]]:
+        is_here = isinstance(self._solver, Cadical)
+        if (is_here and is_slow and self.may_move) or not self._solver.close.alive:
+            self.close()
+            memory = self.limits.memory
+            self._solver, self._added = Apart(Cadical, None if memory is None else memory << 20), 0
+        solver, new = self._solver, self._clauses[self._added :]
+        if isinstance(solver, Apart):
+            found: tuple[bool | None, list[int]] = solver.call("solve", new, assumptions, conflicts)
+        else:
+            found = stoppable(lambda: solver.solve(new, assumptions, conflicts), stop=lambda: None)
+        self._added = len(self._clauses)
+        return found
+
+    def close(self) -> None:
+        self._solver.close()
 
     def value(self, variable: int) -> bool:
         return bool(self._model[variable - 1] > 0)

@@ -22,9 +22,10 @@ from conclave.smt.encoding import Encoding
 from conclave.smt.goal import Goal
 from conclave.smt.invariant_proof import prove_by_listing
 from conclave.smt.lasso_search import LassoSearch
-from conclave.smt.limits import Limits, memory_limit, stopping
+from conclave.smt.limits import Limits
 from conclave.smt.result import SymbolicResult
 from conclave.smt.rounds import Rounds
+from conclave.smt.solvers import memory_limit
 from conclave.smt.system_circuit import SystemCircuit
 from conclave.smt.unrolled_moments import Matches
 
@@ -55,6 +56,12 @@ class SymbolicEngines:
         if self._rounds is None:
             self._rounds = Rounds(SystemCircuit(self.encoding), sat.sat_solver(limits))
         return self._rounds
+
+    def release(self) -> None:
+        """Free the solver and what it has learned, so that the next answer does not depend on this one."""
+        rounds, self._rounds = self._rounds, None
+        if rounds is not None:
+            rounds.clauses.solver.close()
 
     def stays_within_bounds(self, effort: Effort) -> bool:
         """Whether no run that has been unrolled comes to the horizon, as far as that can be told in time."""
@@ -122,7 +129,7 @@ def _within(effort: Effort, work: Callable[[Limits], SymbolicResult]) -> Symboli
     """What an engine answers within limits; ``UNKNOWN`` with the reason where something stops it."""
     limits = Limits(effort.seconds, memory=effort.memory)
     try:
-        with memory_limit(effort.memory), until(limits), stopping(limits):
+        with memory_limit(effort.memory), until(limits):
             return work(limits)
     except (KeyboardInterrupt, Interrupted):
         return SymbolicResult(Outcome.UNKNOWN, "interrupted", interrupted=True)

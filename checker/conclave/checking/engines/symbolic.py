@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import time
 from collections.abc import Iterator, Mapping
-from contextlib import suppress
+from contextlib import ExitStack, suppress
 from dataclasses import dataclass, replace
 from functools import lru_cache, partial
 from pathlib import Path
@@ -78,6 +78,12 @@ class SymbolicEngine(Engine):
         return claim is None or (self.name == BOUNDED and not is_branching(claim))
 
     def answer(self, request: Request) -> Run:
+        from conclave.smt.solvers import session
+
+        with session(), ExitStack() as solvers:
+            return self._answer(request, solvers)
+
+    def _answer(self, request: Request, solvers: ExitStack) -> Run:
         chosen, certificate = request.chosen, request.option(CERTIFICATE)
         states = (NO_MODEL_ERROR, *chosen.states) if chosen.errors else chosen.states
         if certificate is not None and (len(states) != 1 or chosen.temporal):
@@ -90,6 +96,8 @@ class SymbolicEngine(Engine):
                 system = engines.system if growing is None else growing.engines.system
         except GaveUp as problem:
             return not_compiled(request, self.name, problem)
+        for used in (engines, *([] if growing is None else [growing.engines])):
+            solvers.callback(used.release)
         together = Asked(request.model, states, self.name, engines, growing)
         formulas = {one: claim for one, claim in chosen.temporal if self.decides(claim)}
         left_out = {**chosen.left_out, **left_out_of(states, system)}

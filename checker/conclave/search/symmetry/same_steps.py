@@ -17,12 +17,13 @@ from conclave.search.symmetry.renaming import Cells
 from conclave.smt import numbers
 from conclave.smt.limits import Limits
 from conclave.smt.numbers import Term
+from conclave.smt.solvers import check, session
 from conclave.smt.state_conditions import well_typed
 from conclave.smt.translate import Translator
 from conclave.smt.variables import state_vector
 
-MOST_SECONDS = 2.0
-"""For a single question; with no answer in this time, expressions are taken to differ."""
+MOST_WORK = 10_000_000
+"""What Z3 may spend on a question, by its own count (about two seconds); beyond it, expressions are taken to differ."""
 
 
 @dataclass(frozen=True)
@@ -111,9 +112,10 @@ class SameSteps:
         pairs = [(a, b) for a, b in pairs if a is not b]
         if not pairs or self._terms.false in conditions:
             return True
-        if self._equality is None:
-            self._equality = Equality(self._system)
-        return self._equality.holds(pairs, conditions)
+        with session():
+            if self._equality is None:
+                self._equality = Equality(self._system)
+            return self._equality.holds(pairs, conditions)
 
 
 def _by_link(steps: Sequence[SeenStep], places: Sequence[int]) -> list[list[int]]:
@@ -132,7 +134,7 @@ class Equality:
         self._translator = Translator(state.values)
         self._solver = Limits().solver()
         self._solver.add(well_typed(state))
-        self._solver.set("timeout", int(1000 * MOST_SECONDS))
+        self._solver.set("rlimit", MOST_WORK)
 
     def holds(self, pairs: Sequence[tuple[Expr, Expr]], conditions: Sequence[Expr]) -> bool:
         """Whether the two of each pair are equal wherever the conditions hold; false if nobody knows."""
@@ -141,7 +143,7 @@ class Equality:
         self._solver.push()
         try:
             self._solver.add(*(self._translator.truth(condition) for condition in conditions), z3.Not(same))
-            return bool(self._solver.check() == z3.unsat)
+            return bool(check(self._solver) == z3.unsat)
         finally:
             self._solver.pop()
 

@@ -1,0 +1,88 @@
+"""The home of solvers: who may use Z3, in which context, and how a solver at work is stopped.
+
+All work with Z3 terms happens in a ``session``, and each question goes through ``check``. A context of Z3 is for one
+thread at a time, so sessions take turns. Python answers signals only between its own instructions, so another thread
+asks the question while the caller watches deadlines and Ctrl-C. Z3's own handler of Ctrl-C is off: it forgets a signal
+that comes between two questions.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import contextmanager
+from contextvars import ContextVar
+from functools import cache
+from typing import Any, TypeVar
+
+import z3
+
+from conclave.base.deadline import keep_going
+from conclave.base.turns import Turns
+from conclave.base.waiting import result_of
+
+T = TypeVar("T")
+
+_turns = Turns()
+_worker: ContextVar[ThreadPoolExecutor | None] = ContextVar("worker", default=None)
+
+
+@contextmanager
+def session() -> Iterator[None]:
+    """While the block runs, no other thread uses Z3 through Conclave. Sessions may be nested."""
+    if _worker.get() is not None:
+        yield
+        return
+    with _turns.lock, ThreadPoolExecutor(1, "solver") as worker:
+        _main_context()
+        token = _worker.set(worker)
+        try:
+            yield
+        finally:
+            _worker.reset(token)
+
+
+def new_context() -> Any:
+    """A context whose answers do not depend on what was asked in others."""
+    return _freed_safely(z3.Context())
+
+
+@cache
+def _main_context() -> Any:
+    return _freed_safely(z3.main_ctx())
+
+
+def _freed_safely(context: Any) -> Any:
+    """Python's garbage collector frees terms in whichever thread it runs, even while a solver is at work."""
+    z3.Z3_enable_concurrent_dec_ref(context.ref())
+    return context
+
+
+@contextmanager
+def memory_limit(megabytes: int | None) -> Iterator[None]:
+    """A session in which Z3 may not hold more memory than so much (None: any), whatever it does."""
+    with session():  # which makes the context first: Z3 crashes if there is too little memory for that
+        before = z3.get_param("memory_max_size")
+        z3.set_param("memory_max_size", megabytes or 0)
+        try:
+            yield
+        finally:
+            z3.set_param("memory_max_size", before)
+
+
+def check(solver: Any, *assumptions: Any) -> Any:
+    """``solver.check(*assumptions)``: sat, unsat, or unknown if the solver has reached a limit of its own.
+
+    Raises ``GaveUp`` as soon as a deadline in force has passed, ``Interrupted`` or ``KeyboardInterrupt`` at Ctrl-C.
+    """
+    solver.set("ctrl_c", False)
+    return stoppable(lambda: solver.check(*assumptions), solver.interrupt)
+
+
+def stoppable(work: Callable[[], T], stop: Callable[[], object]) -> T:
+    """What a long call of a solver returns; ``stop`` makes it return early. Raises as ``check`` does."""
+    keep_going()
+    with session():
+        worker = _worker.get()
+        assert worker is not None
+        return result_of(worker.submit(work), stop)

@@ -1,0 +1,142 @@
+"""Solvers are shared by threads, stop at deadlines and signals, and are released."""
+
+from __future__ import annotations
+
+import os
+import signal
+import subprocess
+import sys
+import threading
+from concurrent.futures import ThreadPoolExecutor
+from itertools import combinations
+
+import pytest
+import z3
+
+from conclave.base.apart import Apart
+from conclave.base.deadline import Deadline, GaveUp, Interrupted, keep_going, time_limit, until
+from conclave.smt.certificate_check import second_word
+from conclave.smt.limits import Limits
+from conclave.smt.sat import CadicalSolver, Z3Solver
+from conclave.smt.smtlib import commands
+from conclave.smt.solvers import check, new_context
+
+
+def pigeons(holes):
+    """Clauses that no solver refutes in a lifetime, for 20 holes."""
+    places = [[1 + p * holes + h for h in range(holes)] for p in range(holes + 1)]
+    return [*places, *([-a[h], -b[h]] for h in range(holes) for a, b in combinations(places, 2))]
+
+
+def by_sat(kind):
+    solver = kind(Limits())
+    for clause in pigeons(20):
+        solver.add(clause)
+    return lambda: solver.holds([])
+
+
+def in_a_context_of_its_own():
+    context = new_context()
+    solver = z3.SimpleSolver(ctx=context)
+    for clause in pigeons(20):
+        solver.add(z3.Or([z3.Bool(abs(x), context) == (x > 0) for x in clause]))
+    return lambda: check(solver)
+
+
+def by_cvc5():
+    pytest.importorskip("cvc5")
+    text = "(set-logic QF_BV)" + "".join(f"(declare-const v{k} Bool)" for k in range(1, 421)) + "(push 1)"
+    for clause in pigeons(20):
+        text += f"(assert (or {' '.join(f'v{x}' if x > 0 else f'(not v{-x})' for x in clause)}))"
+
+    def ask():
+        assert "did not decide" in second_word(list(commands(f"{text}(check-sat)")), 1, Limits()).reason
+        keep_going()
+
+    return ask
+
+
+def by_cadical():
+    pytest.importorskip("pysat")
+    return by_sat(CadicalSolver)
+
+
+ENDLESS = [lambda: by_sat(Z3Solver), by_cadical, in_a_context_of_its_own, by_cvc5]
+
+
+@pytest.mark.parametrize("question", ENDLESS)
+def test_every_solver_heeds_a_deadline_in_any_thread(question):
+    def late():
+        ask = question()
+        with until(Deadline(0.3)):
+            ask()
+
+    with ThreadPoolExecutor(1) as pool, pytest.raises(GaveUp, match="out of time"):
+        pool.submit(late).result()
+
+
+@pytest.mark.parametrize("question", ENDLESS)
+def test_every_solver_heeds_ctrl_c(question):
+    ask = question()
+    with pytest.raises(Interrupted), until(Deadline()):
+        threading.Timer(0.3, os.kill, (os.getpid(), signal.SIGINT)).start()
+        ask()
+
+
+def test_cadical_answers_after_its_process_was_killed(monkeypatch):
+    pytest.importorskip("pysat")
+    monkeypatch.setattr("conclave.smt.sat.QUICK_CLAUSES", 0)
+    solver, switch = CadicalSolver(Limits(0.3)), 1000
+    for clause in pigeons(20):
+        solver.add([*clause, switch])
+    solver.add([-switch, 1001])
+    with pytest.raises(GaveUp):
+        solver.holds([-switch])
+    solver.limits = Limits()
+    assert solver.holds([switch]) and solver.value(1001)
+    assert not solver.holds([switch, -1001])
+    solver.close()
+
+
+def test_a_time_limit_works_outside_the_main_thread():
+    def endless():
+        with time_limit(Deadline(0.0)):
+            while True:
+                keep_going()
+
+    with ThreadPoolExecutor(1) as pool, pytest.raises(GaveUp, match="out of time"):
+        pool.submit(endless).result()
+
+
+def test_a_process_imports_nothing_from_the_working_directory(tmp_path, monkeypatch):
+    for name in ("random", "pickle", "selectors", "threading", "tempfile"):
+        (tmp_path / f"{name}.py").write_text("open('was run', 'w')")
+    monkeypatch.chdir(tmp_path)
+    monkeypatch.setattr(sys, "path", ["", str(tmp_path), *sys.path])
+    apart = Apart(dict)
+    assert apart.call("setdefault", "key", 3) == 3
+    apart.close()
+    assert not (tmp_path / "was run").exists()
+
+
+THREADS = """
+from concurrent.futures import ThreadPoolExecutor
+from conclave import check
+from conclave.models.bully import Bully
+
+shared = Bully(n=2, crashes=1, restarts=1)
+
+def ask(engine):
+    run = check(shared, properties=["uniqueness"], engine=engine)
+    return [(one.outcome, str(one.trace)) for one in run.verdicts]
+
+engines = ["bmc", "explorer", "induction", "bmc"]
+with ThreadPoolExecutor(4) as pool:
+    together = list(pool.map(ask, engines))
+assert together == list(map(ask, engines)), together
+"""
+
+
+def test_calls_from_several_threads_give_what_they_give_alone_and_python_ends_quietly():
+    done = subprocess.run([sys.executable, "-c", THREADS], capture_output=True, text=True)
+    assert (done.returncode, done.stderr) == (0, "")
