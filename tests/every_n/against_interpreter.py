@@ -12,10 +12,10 @@ from typing import Any
 import z3
 
 from conclave.base.errors import ModelMistake
-from conclave.every_n.records import Fields
-from conclave.every_n.signature import NOBODY, Leaf, N, Term, as_term, has_quantifier
-from conclave.every_n.steps import Step
-from conclave.every_n.vocabulary import Vocabulary
+from conclave.every_n.translation.records import Fields
+from conclave.every_n.translation.signature import NOBODY, Leaf, N, Term, as_term, has_quantifier
+from conclave.every_n.translation.steps import Step
+from conclave.every_n.translation.vocabulary import Vocabulary
 from conclave.language import types
 from conclave.language.ever_sent import SaidType
 from conclave.language.model import Action, Model, State

@@ -11,12 +11,12 @@ import z3
 
 from conclave.checking.certificates import check_certificate
 from conclave.command.main import main
-from conclave.every_n import validation
 from conclave.every_n.certificate import certificate
-from conclave.every_n.goals import goal_of
-from conclave.every_n.lemmas import Lemma
+from conclave.every_n.invariants.goals import goal_of
+from conclave.every_n.invariants.lemmas import Lemma
 from conclave.every_n.prover import Prover
-from conclave.every_n.steps import rules_of
+from conclave.every_n.translation.steps import rules_of
+from conclave.every_n.validation import sampled as validation
 from conclave.language.model import Model
 from conclave.models.itai_rodeh import ItaiRodeh
 from conclave.models.redlock import Redlock

@@ -8,10 +8,10 @@ from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
 
 from conclave import Bool, Election, Map, rule, when
-from conclave.every_n import answers
 from conclave.every_n.certificate import PROPERTY, _read, _script, statement, verify
-from conclave.every_n.goals import goal_of
-from conclave.every_n.steps import rules_of
+from conclave.every_n.invariants import answers
+from conclave.every_n.invariants.goals import goal_of
+from conclave.every_n.translation.steps import rules_of
 from conclave.smt.limits import Limits
 from conclave.smt.smtlib import NotSmtLib
 from conclave.specs.election import uniqueness

@@ -16,10 +16,10 @@ from conclave.base.errors import ConclaveError
 from conclave.checking.comparing.mutants import mutants_of
 from conclave.checking.engine import ask
 from conclave.checking.find_model import find_model
-from conclave.every_n.goals import goal_of
-from conclave.every_n.proof import Gap
+from conclave.every_n.invariants.goals import goal_of
+from conclave.every_n.invariants.proof import Gap
 from conclave.every_n.prover import Prover
-from conclave.every_n.steps import Step, rules_of
+from conclave.every_n.translation.steps import Step, rules_of
 from conclave.language.model import Model
 from conclave.language.parameter_words import parse_parameters
 from conclave.models.bully import Bully

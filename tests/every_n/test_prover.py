@@ -10,10 +10,10 @@ import z3
 
 from conclave import Record, receive
 from conclave.base.errors import ModelMistake
-from conclave.every_n.proof import Gap
+from conclave.every_n.invariants.proof import Gap
 from conclave.every_n.prover import Prover
-from conclave.every_n.steps import rules_of
-from conclave.every_n.validation import Validation
+from conclave.every_n.translation.steps import rules_of
+from conclave.every_n.validation.sampled import Validation
 from conclave.language.model import Model
 from conclave.language.network import ANY
 from conclave.language.params import UNLIMITED

@@ -9,7 +9,7 @@ import pytest
 
 from conclave import Param, Record, when
 from conclave.base.errors import ModelMistake
-from conclave.every_n.proof import Gap
+from conclave.every_n.invariants.proof import Gap
 from conclave.every_n.prover import Prover
 from conclave.language.model import Model
 from conclave.language.params import UNLIMITED

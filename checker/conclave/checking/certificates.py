@@ -98,7 +98,7 @@ def check_certificate(
             raise UsageError(f"no certificate for every number of nodes is about {one.name}")
         return origin, Prover(model).check(text, one.function, Limits(seconds))
     if text.startswith(ENDING):
-        from conclave.every_n.termination import Termination
+        from conclave.every_n.termination.prover import Termination
 
         origin = origin_in(text, ENDING)
         model = _model(origin, name or origin.model)

@@ -15,7 +15,7 @@ from conclave.runs.request import Request
 from conclave.runs.verdict import Judge, Outcome, Verdict
 
 if TYPE_CHECKING:
-    from conclave.every_n.termination import Termination
+    from conclave.every_n.termination.prover import Termination
 
 NO_MEASURE = "the model does not say why runs end: write a @measure, or use --engine explorer"
 NO_LEMMA = "no @lemma of the model names this property in proves=: write one, or use --engine explorer"
@@ -29,7 +29,7 @@ class EndingVerdicts:
 
     @cached_property
     def _termination(self) -> Termination:
-        from conclave.every_n.termination import Termination
+        from conclave.every_n.termination.prover import Termination
 
         return Termination(self._request.model)
 
@@ -50,8 +50,8 @@ class EndingVerdicts:
             return unknown(NO_MEASURE)
         if forgets_nothing(model):
             return unknown("a message that was sent may arrive any number of times: use --engine explorer")
-        from conclave.every_n.coded_steps import Wrong
-        from conclave.every_n.termination import NotShown
+        from conclave.every_n.termination.prover import NotShown
+        from conclave.every_n.validation.coded_steps import Wrong
 
         termination = self._termination
         try:

@@ -14,12 +14,12 @@ from itertools import chain, count, repeat
 import z3
 
 from conclave.base.deadline import GaveUp, until
-from conclave.every_n.answers import impossible
-from conclave.every_n.endings import Question
-from conclave.every_n.lemmas import Lemma
-from conclave.every_n.proof import Proof
-from conclave.every_n.signature import Term, opened, within
-from conclave.every_n.steps import Rules, Step
+from conclave.every_n.invariants.answers import impossible
+from conclave.every_n.invariants.lemmas import Lemma
+from conclave.every_n.invariants.proof import Proof
+from conclave.every_n.termination.endings import Question
+from conclave.every_n.translation.signature import Term, opened, within
+from conclave.every_n.translation.steps import Rules, Step
 from conclave.smt.certificate import Origin, header
 from conclave.smt.certificate_check import CertificateCheck, preamble, questions, second_word
 from conclave.smt.limits import Limits

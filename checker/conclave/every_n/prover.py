@@ -8,21 +8,21 @@ from typing import Any
 
 from conclave.base.errors import ModelMistake
 from conclave.every_n.certificate import certificate, verify
-from conclave.every_n.coded_steps import Wrong
-from conclave.every_n.formula_code import speaks_of_unknowns
-from conclave.every_n.goals import goal_of, held_now, lemmas_of
-from conclave.every_n.lemmas import Guesses, Lemma
-from conclave.every_n.majorities import told_of_most
-from conclave.every_n.predicates import Subject, subjects
-from conclave.every_n.proof import Gap, Proof, prove, proved
-from conclave.every_n.remembering import remembering
-from conclave.every_n.samples import samples
-from conclave.every_n.sentences import sentence
-from conclave.every_n.signature import outermost_quantifiers
-from conclave.every_n.small_instance import state_with
-from conclave.every_n.steps import rules_of
-from conclave.every_n.validation import Validation
-from conclave.every_n.worlds import Tables
+from conclave.every_n.invariants.goals import goal_of, held_now, lemmas_of
+from conclave.every_n.invariants.lemmas import Guesses, Lemma
+from conclave.every_n.invariants.predicates import Subject, subjects
+from conclave.every_n.invariants.proof import Gap, Proof, prove, proved
+from conclave.every_n.invariants.samples import samples
+from conclave.every_n.invariants.sentences import sentence
+from conclave.every_n.invariants.small_instance import state_with
+from conclave.every_n.invariants.worlds import Tables
+from conclave.every_n.translation.majorities import told_of_most
+from conclave.every_n.translation.remembering import remembering
+from conclave.every_n.translation.signature import outermost_quantifiers
+from conclave.every_n.translation.steps import rules_of
+from conclave.every_n.validation.coded_steps import Wrong
+from conclave.every_n.validation.formula_code import speaks_of_unknowns
+from conclave.every_n.validation.sampled import Validation
 from conclave.language.lemmas import lemmas_for
 from conclave.language.model import Model
 from conclave.language.properties import Scope

@@ -93,7 +93,7 @@ class EveryNEngine(Engine):
 
 def obstacle(model: Model) -> str | None:
     """Why nothing can be proved of a model for every number of nodes; None if its rules can be translated."""
-    from conclave.every_n.steps import rules_of
+    from conclave.every_n.translation.steps import rules_of
 
     try:
         rules_of(model)
@@ -128,8 +128,8 @@ def _confirmed(request: Request, verdicts: list[Verdict]) -> list[Verdict]:
 
 def _decided(prover: Prover, one: Property, judge: Judge, request: Request) -> tuple[Verdict, list[str]]:
     """The verdict about a property, and what it rests on, in words."""
-    from conclave.every_n.coded_steps import Wrong
-    from conclave.every_n.proof import Gap
+    from conclave.every_n.invariants.proof import Gap
+    from conclave.every_n.validation.coded_steps import Wrong
 
     started, path = time.perf_counter(), request.option(CERTIFICATE)
     proof = prover.prove(one.function)

@@ -1,0 +1,1 @@
+"""Proofs that runs end, and how: every step lowers a measure, and no run ends too early."""

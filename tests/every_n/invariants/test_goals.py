@@ -1,0 +1,38 @@
+"""Formulas of properties say what the properties say: a proof would be about something else otherwise."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from typing import Any
+
+import pytest
+
+from conclave.every_n.invariants.goals import goal_of, lemmas_of
+from conclave.every_n.translation.steps import Step, rules_of
+from conclave.runs.interpreter import Interpreter
+from tests.every_n.against_interpreter import Instance
+from tests.every_n.small_models import Guests
+from tests.every_n.translation.test_steps import walked
+
+
+@pytest.mark.parametrize("n", [2, 3])
+@pytest.mark.parametrize(
+    "function",
+    [
+        Guests.met_one_at_most,
+        Guests.somebody_met_several,
+        Guests.somebody_met_most,
+        Guests.all_whom_i_met_met_my_last,
+        Guests.somebody_is_up_to_date,
+    ],
+)
+def test_a_formula_is_true_where_the_property_holds(function: Callable[[Any], bool], n: int) -> None:
+    rules, model = rules_of(Guests()), Guests(n=n)
+    instance, answers = Instance(model, rules.vocabulary, rules.leaves), set()
+    goal, parts = goal_of(rules.vocabulary, function), lemmas_of(rules.vocabulary, function)
+    for state in walked(model, 8):
+        expected = Interpreter(model).evaluate(function, state)
+        answers.add(expected)
+        assert instance.begins(Step("", goal.everywhere, {}, rules.leaves), state) is expected
+        assert all(instance.begins(Step("", one.everywhere, {}, rules.leaves), state) for one in parts) is expected
+    assert answers == {True, False}
