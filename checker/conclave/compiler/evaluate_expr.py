@@ -81,6 +81,8 @@ def _value(expr: Expr, args: list[Any], cells: Sequence[Any]) -> Any:
         return args[0][1:]
     if op is Op.LENGTH:
         return len(args[0])
+    if op is Op.ENTRY:
+        return expr.data.word(args[0])
     raise AssertionError(op)
 
 

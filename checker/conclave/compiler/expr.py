@@ -12,6 +12,8 @@ from collections.abc import Callable, Container, Iterable, Sequence
 from enum import Enum
 from typing import Any
 
+from conclave.language.tables import BITS, NOT_ASKED, Column
+
 
 class Kind(Enum):
     """What an expression stands for."""
@@ -58,6 +60,7 @@ class Op(Enum):
     POP = "pop"  # queue: without its head; the empty queue stays empty
     LENGTH = "length"
     ITEM = "item"  # queue, index from 0: the packed element; any where there is none
+    ENTRY = "entry"  # data: a column of a live table (language/tables.py); its word for the argument, 0 for -1
 
 
 class Expr:
@@ -449,6 +452,12 @@ class Terms:
             return self.int(value)
         widths = tuple(width for _, width in parts)
         return self._make(Op.CONCAT, Kind.INT, tuple(part for part, _ in parts), widths, 0, (1 << sum(widths)) - 1)
+
+    def entry(self, column: Column, key: Expr) -> Expr:
+        """The word that a column of a live table has for a key."""
+        if key.is_const and (column.table.total or key.data == NOT_ASKED):
+            return self.int(column.word(key.data))
+        return self._make(Op.ENTRY, Kind.INT, (key,), column, 0, (1 << BITS) - 1)
 
     # Queues.
 

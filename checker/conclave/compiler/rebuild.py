@@ -47,6 +47,8 @@ def _again(terms: Terms, expr: Expr, args: list[Expr]) -> Expr:
         return terms.concat(list(zip(args, data, strict=True)))
     if op is Op.FIFO_EMPTY:
         return terms.fifo_empty(*data)
+    if op is Op.ENTRY:
+        return terms.entry(data, args[0])
     if op is Op.NARROW:
         return terms.narrow(args[0], expr.low, expr.high)
     make: Callable[..., Expr] = getattr(terms, _METHODS.get(op, op.value))

@@ -13,9 +13,11 @@ from conclave.compiler.conversion import as_set
 from conclave.compiler.expr import Expr
 from conclave.compiler.iteration import visit_all
 from conclave.compiler.symbolic_values import Display, Static, Value, describe, from_plain, integer, truth
+from conclave.compiler.tables import looked_up
 from conclave.compiler.time_passing import count_down, timers_run
 from conclave.language import timers, types
 from conclave.language.rules import when, within
+from conclave.language.tables import look_up
 
 if TYPE_CHECKING:
     from conclave.compiler.evaluate import Evaluator, Frame
@@ -215,9 +217,16 @@ def _bool(run: Evaluator, node: ast.Call, frame: Frame) -> Any:
     return truth(run.condition(node.args[0], frame))
 
 
+def _look_up(run: Evaluator, node: ast.Call, frame: Frame) -> Any:
+    table = run.evaluate(node.args[0], frame).value
+    key, place = (run.number(run.value(one, frame), one, frame) for one in node.args[1:])
+    return integer(looked_up(run.context, table, key, place.data, run.position(node, frame)))
+
+
 SPECIAL: dict[Any, Special] = {
     when: _when,
     within: _within,
+    look_up: _look_up,
     timers.runs: timers_run,
     timers.count_down: count_down,
     builtins.any: _quantifier(False),

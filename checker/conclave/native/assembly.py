@@ -29,6 +29,10 @@ class Module:
         """Declare an intrinsic once."""
         self._declared.add(f"declare {signature}\n")
 
+    def define(self, text: str) -> None:
+        """Put functions that are written out into the module, once."""
+        self._declared.add(text)
+
     def table(self, values: tuple[int, ...]) -> str:
         """The name of a constant array of words."""
         name = self._tables.get(values)

@@ -17,6 +17,7 @@ from conclave.native.membership import Question, questions
 from conclave.native.queue_code import QueueCode
 from conclave.native.queues import WORD, QueueShape
 from conclave.native.scoped_cache import AtHand
+from conclave.native.tables import entry
 
 Value = tuple[str, ...]
 """The LLVM values that an expression is made of: one, or one for each part of a queue."""
@@ -292,6 +293,9 @@ class NativeTranslator:
             at += width
         return (found,)
 
+    def _entry(self, expr: Expr) -> Value:
+        return (entry(self.function, expr.data, self.one(expr.args[0])),)
+
     # Queues.
 
     def _queues(self, queue: Expr) -> QueueCode:
@@ -374,6 +378,7 @@ _TRANSLATE: dict[Op, Callable[[NativeTranslator, Expr], Value]] = {
     Op.POP: NativeTranslator._pop,
     Op.LENGTH: NativeTranslator._length,
     Op.ITEM: NativeTranslator._item,
+    Op.ENTRY: NativeTranslator._entry,
     **dict.fromkeys(_BINARY, NativeTranslator._binary),
     Op.ADD: NativeTranslator._add,
 }

@@ -14,6 +14,7 @@ from itertools import pairwise
 from conclave.base.errors import UsageError
 from conclave.compiler.expr import Expr, Kind, Op, Terms, descend
 from conclave.compiler.system import Instance, Predicate, TransitionSystem
+from conclave.language.tables import Column
 from conclave.language.types import FifoLeaf
 from conclave.native.step import cheap_first, split_guard
 
@@ -34,6 +35,7 @@ class Printer:
     def __init__(self, system: TransitionSystem) -> None:
         self.places = {number: k for k, number in enumerate(system.variable_cells)}
         self.tables: dict[str, str] = {}
+        self._columns: dict[Column, str] = {}
 
     def steps(self, instance: Instance) -> str:
         """What fills ``o`` with the state after: 1 if it did, 0 where the step is not enabled, 2 at a model error."""
@@ -85,6 +87,13 @@ class Printer:
     def table(self, values: Sequence[int]) -> str:
         """The name of a list of literals."""
         return self.tables.setdefault(f"[{','.join(map(str, values))}]", f"T{len(self.tables)}")
+
+    def column(self, column: Column) -> str:
+        """The name of a map with what a column of a live table holds so far."""
+        if column not in self._columns:
+            text = f"new Map({literal(list(column.known().items()))})"
+            self._columns[column] = self.tables.setdefault(text, f"T{len(self.tables)}")
+        return self._columns[column]
 
 
 class _Text:
@@ -158,6 +167,8 @@ class _Text:
             return f"({args[0]}?{args[1]}:{args[2]})"
         if op is Op.PICK:
             return self._pick(expr, args)
+        if op is Op.ENTRY:
+            return f"({self.printer.column(data)}.get({args[0]})||0)"
         if op is Op.NARROW:
             return args[0]
         if op is Op.BIT:

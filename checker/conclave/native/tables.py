@@ -1,0 +1,100 @@
+"""Live tables in machine code: a hash table that all threads read without a lock. A miss calls Python, which fills it.
+
+A slot is written once. Python stores its key, and the address of a larger array, through ``publish``, a store with
+release order, which the readers' acquiring loads pair with: so this is right on processors with a weak memory order.
+"""
+
+from __future__ import annotations
+
+import ctypes
+from collections.abc import Callable
+
+from conclave.language.tables import PYTHON, Column
+from conclave.native.assembly import Function
+
+_SPREAD, _SHIFT = 0x1E3779B97F4A7C15, 34
+_OFFSET = 2
+"""Added to keys, which start at -1: 0 is an empty slot."""
+
+_Miss = ctypes.CFUNCTYPE(ctypes.c_int64, ctypes.c_int64, ctypes.c_void_p)
+_Publish = ctypes.CFUNCTYPE(None, ctypes.c_void_p, ctypes.c_int64)
+
+_PROBE = f"""define internal void @publish(ptr %place, i64 %value) nounwind {{
+  store atomic i64 %value, ptr %place release, align 8
+  ret void
+}}
+define internal fastcc i64 @look_up(ptr %current, ptr %python, i64 %key) nounwind {{
+begin:
+  %array = load atomic ptr, ptr %current acquire, align 8
+  %mask = load i64, ptr %array, align 8
+  %slots = getelementptr i64, ptr %array, i64 2
+  %marked = add i64 %key, {_OFFSET}
+  %spread = mul i64 %marked, {_SPREAD}
+  %hash = lshr i64 %spread, {_SHIFT}
+  br label %probe
+probe:
+  %raw = phi i64 [ %hash, %begin ], [ %next, %other ]
+  %at = and i64 %raw, %mask
+  %slot = getelementptr i64, ptr %slots, i64 %at
+  %found = load atomic i64, ptr %slot acquire, align 8
+  %same = icmp eq i64 %found, %marked
+  br i1 %same, label %hit, label %other
+hit:
+  %beside = getelementptr i64, ptr %slot, i64 1
+  %word = load i64, ptr %beside, align 8
+  ret i64 %word
+other:
+  %next = add i64 %at, 2
+  %empty = icmp eq i64 %found, 0
+  br i1 %empty, label %miss, label %probe
+miss:
+  %learnt = call i64 %python(i64 %key, ptr @publish)
+  ret i64 %learnt
+}}
+"""
+
+
+class HashedColumn:
+    """The words of a column that machine code has asked for. An array is a mask, then pairs of a key and a word."""
+
+    def __init__(self, column: Column) -> None:
+        self._column = column
+        self._words: dict[int, int] = {}
+        self._arrays = [_empty(256)]  # all are kept: a thread may still read an old one
+        self.current = ctypes.c_int64(ctypes.addressof(self._arrays[0]))
+        self.callback = _Miss(self.miss)
+
+    def miss(self, key: int, address: int) -> int:
+        """The word of a key, which machine code finds by itself from here on. address: of ``publish``."""
+        with PYTHON:
+            if key not in self._words:
+                publish, array = _Publish(address), self._arrays[-1]
+                self._words[key] = self._column.word(key)
+                self._put(array, key, publish)
+                if 8 * len(self._words) > len(array):
+                    self._arrays.append(array := _empty(4 * (len(array) - 2)))
+                    for one in self._words:
+                        self._put(array, one, publish)
+                    publish(ctypes.addressof(self.current), ctypes.addressof(array))
+            return self._words[key]
+
+    def _put(self, array: ctypes.Array[ctypes.c_int64], key: int, publish: Callable[[int, int], None]) -> None:
+        at = (key + _OFFSET) * _SPREAD % 2**64 >> _SHIFT & array[0]
+        while array[at + 2]:
+            at = at + 2 & array[0]
+        array[at + 3] = self._words[key]
+        publish(ctypes.addressof(array) + 8 * (at + 2), key + _OFFSET)
+
+
+def _empty(size: int) -> ctypes.Array[ctypes.c_int64]:
+    return (ctypes.c_int64 * (size + 2))(size - 2)
+
+
+def entry(function: Function, column: Column, key: str) -> str:
+    """The value of the word of a key. The code holds addresses of this process, good as long as the column lives."""
+    with PYTHON:
+        hashed = column.native = column.native or HashedColumn(column)
+    function.module.define(_PROBE)
+    addresses = ctypes.addressof(hashed.current), ctypes.cast(hashed.callback, ctypes.c_void_p).value
+    pointers = ", ".join(f"ptr inttoptr (i64 {address} to ptr)" for address in addresses)
+    return function.value(f"call fastcc i64 @look_up({pointers}, i64 {key})")
