@@ -20,7 +20,7 @@ IN_BODIES = [
     "is_alive = Map(Node, Bool)  #! is_alive is a variable, but the environment asks it | def is_alive(self, i)",
     "status = Map(Node, Bool)  #! status is defined a second time in M, which hides | another name",
     # Types.
-    "x = Map(Node, int)  #! int is not a type of the language | Range(low, high) holds low, ..., high - 1",
+    "x = Map(int, Node)  #! the keys of a Map must have a list of values | Range(low, high) holds low, ..., high - 1",
     "x = Map(Node, 3)  #! 3 is not a type of the language | numbers need bounds",
     "x = Map(Node, list)  #! list is not a type of the language | Map, Set, Bag or Fifo",
     "x = Map(n, Status)  #! n is a number, not a type | Range(n)",
@@ -39,7 +39,7 @@ IN_BODIES = [
     "x = Set(Record(a=Range(9), b=Range(9)))  #! a Set over 81 possible elements | for each value of one field",
     "x = Set(Set(Node))  #! a Set of Set(Range(0, 3)), which is not a simple type | or a Bag",
     "x = Set(Range(100))  #! a Set over 100 possible elements; at most 62 | Map(domain, Bool)",
-    "x = Fifo(Node)  #! Fifo(...): missing a required argument: 'capacity' | write Fifo(Node, capacity=4)",
+    "x = Fifo(capacity=2)  #! Fifo(...): missing a required argument: 'of' | write Fifo(Node), or",
     "x = Range()  #! Range(...): missing a required argument | write Range(8)",
     "x = Map(Node, Status, init=3)  #! Map(...): got an unexpected keyword argument 'init' | initial=",
     "x = Network(Node)  #! Network(...): missing a required argument: 'carries' | carries=Message",

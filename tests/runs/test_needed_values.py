@@ -25,7 +25,7 @@ class Full(Election):
 
     claims = ()
     store = Party("store")
-    net = Network(Election.Node, store, carries=Range(2))
+    net = Network(Election.Node, store, carries=Range(2), capacity=1)
 
     @rule(i=Election.Node)
     def ask(self, i: int) -> None:

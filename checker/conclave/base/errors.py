@@ -68,6 +68,10 @@ class ModelFault(ConclaveError):
         self.position = position
         super().__init__(f"{position}: {problem}" if position else problem)
 
+    def at(self, position: Position | None) -> ModelFault:
+        """The same fault at a place."""
+        return ModelFault(self.problem, position)
+
 
 class ConclaveWarning(UserWarning):
     """The category of Python warnings about a model whose verdicts may not mean what its author thinks."""

@@ -13,6 +13,7 @@ from conclave.compiler.compile import compile_model
 from conclave.language.model import Model
 from conclave.language.parameter_words import bind, parse_parameters, shown_parameters
 from conclave.language.properties import NO_MODEL_ERROR, Property, Scope, TemporalProperty
+from conclave.language.sizes import enlarged, open_sizes, resized
 from conclave.runs.choose import choose
 from conclave.runs.request import Request
 
@@ -21,6 +22,9 @@ if TYPE_CHECKING:
     from conclave.smt.certificate_check import CertificateCheck
     from conclave.smt.goal import Goal
     from conclave.smt.result import SymbolicResult
+
+_SIZE = "size:"
+"""Stands before the name of a size that was found, among the parameters in a certificate."""
 
 
 def write_certificate(
@@ -39,6 +43,7 @@ def write_certificate(
     if found.invariant is None:
         return f"no certificate is written: the proof of {one.name} is not an inductive invariant"
     words = tuple(f"{parameter}={value}" for parameter, value in shown_parameters(model).items())
+    words += tuple(f"{_SIZE}{size}={value}" for size, value in enlarged(model).items())
     put_certificate(path, certificate(goal(), found.invariant, Origin(name, words, one.name)))
     return ""
 
@@ -123,7 +128,11 @@ def _subject(origin: Origin, name: str) -> tuple[Model, Property]:
 
 def _model(origin: Origin, name: str) -> Model:
     of = find_model(name)
-    return bind(of, parse_parameters(of, origin.parameters))
+    model = bind(of, parse_parameters(of, [word for word in origin.parameters if not word.startswith(_SIZE)]))
+    said = dict(word.partition("=")[::2] for word in origin.parameters)
+    sizes = {size.name: said.get(f"{_SIZE}{size.name}", "") for size in open_sizes(model)}
+    found = {size: int(value) for size, value in sizes.items() if value.isdecimal()}
+    return resized(model, found) if found else model
 
 
 def _no_property_of(what: str, origin: Origin) -> NoReturn:

@@ -179,7 +179,7 @@ def work() -> None:
 
     model = asked.kind(**asked.parameters)
     request = Request(model, asked.name, asked.properties, asked.memory, Deadline(asked.seconds))
-    ask(replace(request, tell=tell), asked.engine)
+    ask(replace(request, tell=tell, finds_sizes=False), asked.engine)
 
 
 def _give_way_later() -> None:

@@ -20,6 +20,7 @@ from conclave.checking.unknown_verdicts import nothing_known
 from conclave.compiler.feasible import demand_few_initial
 from conclave.language.formula import Formula
 from conclave.language.properties import NO_MODEL_ERROR
+from conclave.language.sizes import open_sizes
 from conclave.language.warnings import distinct, warnings_of
 from conclave.runs.request import Option, Request
 from conclave.runs.verdict import Run
@@ -91,10 +92,19 @@ def ask(request: Request, name: str = EXPLORER) -> Run:
         raise UsageError(f"--{option.replace('_', '-')} does not work with --engine {name}: {whose}")
     try:
         with time_limit(request.deadline):
-            run = _with_open(request, name, engine.answer(request))
+            run = _with_open(request, name, answer_of(request, name))
     except GaveUp as problem:  # where nobody expected that time could run out
         run = nothing_known(request, name, f"{problem}; give more with --seconds")
     return replace(run, warnings=distinct([*run.warnings, *warnings_of(request.model, run.model)]))
+
+
+def answer_of(request: Request, name: str) -> Run:
+    """What an engine says, once the sizes that the author has left open suffice."""
+    if not (request.finds_sizes and open_sizes(request.model)):
+        return engines()[name].answer(request)
+    from conclave.checking.sizing import with_found_sizes
+
+    return with_found_sizes(request, name)
 
 
 def ask_default(request: Request) -> Run:

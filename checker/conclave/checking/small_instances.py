@@ -7,7 +7,7 @@ from contextlib import suppress
 
 from conclave.base.deadline import Deadline, GaveUp
 from conclave.base.errors import ConclaveError, ModelMistake
-from conclave.checking.engine import EXPLORER, engines
+from conclave.checking.engine import EXPLORER, answer_of
 from conclave.language.model import Model
 from conclave.runs.request import Request
 
@@ -36,7 +36,7 @@ def _violated(model: Model, names: Sequence[str]) -> Sequence[str]:
     """
     try:
         request = Request(model, properties=names, deadline=Deadline(SECONDS), threads=1)
-        return [*engines()[EXPLORER].answer(request).violated]
+        return [*answer_of(request, EXPLORER).violated]
     except GaveUp:
         return []
     except ModelMistake:

@@ -182,6 +182,5 @@ def _about_errors(exploration: Exploration, judge: Judge, stopped: str) -> Verdi
     for outcome in Interpreter(exploration.model).outcomes(exploration.state(number)):
         if outcome.fault is not None:
             trace = replay(exploration.model, initial, [*steps, outcome.step])
-            fault = outcome.fault
-            return judge.says(NO_MODEL_ERROR, Outcome.MODEL_ERROR, fault.problem, trace=trace, position=fault.position)
+            return judge.failed(NO_MODEL_ERROR, outcome.fault, trace)
     raise ReplayError("the explorer reports a model error in a state where the interpreter finds none")

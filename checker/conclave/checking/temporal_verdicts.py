@@ -121,8 +121,7 @@ def _cannot_be_told(runs: RunGraph, one: TemporalProperty, claim: Formula, judge
         try:
             Interpreter(exploration.model).evaluate(applied(atom), trace.states[-1])
         except ModelFault as fault:
-            reason = f"the predicate '{atom}' cannot be evaluated: {fault.problem}"
-            return judge.says(one, Outcome.MODEL_ERROR, reason, trace=trace, position=fault.position)
+            return judge.failed(one, fault, trace, f"the predicate '{atom}' cannot be evaluated: ")
         raise ReplayError(f"the explorer cannot evaluate '{atom}' in a state where the interpreter can")
     return None
 

@@ -54,6 +54,7 @@ def check(
     from conclave.base.errors import UsageError
     from conclave.checking.engine import ask, ask_default, options_of_engines
     from conclave.checking.simplify_counterexample import retold
+    from conclave.checking.sizing import with_needed_sizes
     from conclave.language.warnings import issue
     from conclave.reports import notebook  # noqa: F401 - draws what is returned
     from conclave.runs.memory_limit import default_memory, parse_memory
@@ -76,7 +77,7 @@ def check(
         threads,
         options or {},
     )
-    run = retold(ask_default(request) if engine is _ANY_ENGINE else ask(request, engine))
+    run = retold(with_needed_sizes(request, ask_default(request) if engine is _ANY_ENGINE else ask(request, engine)))
     issue(run.warnings)
     return run
 
@@ -120,13 +121,15 @@ def explore(model: type[Model] | Model | str | PathLike[str], **asked: Any) -> S
     In a notebook, the page is the value of the cell. The arguments are those of ``check``; *seconds* (60) and *memory*
     are for properties of infinite runs, which are checked now. The page checks all others.
     """
+    from conclave.checking.sizing import fitted
     from conclave.reports.standalone.standalone_page import standalone_page
 
     name, kind = _found(model)
     parameters = {key: value for key, value in asked.items() if key in kind.declared_parameters}
     bound = _bound(model, name, kind, parameters)
     limits = {"seconds": 60.0, **{key: value for key, value in asked.items() if key not in parameters}}
-    return standalone_page(name, bound, lambda names: check(kind, properties=names, **limits, **bound.parameters))
+    given = {key: bound.parameters[key] for key in kind.declared_parameters}
+    return standalone_page(name, fitted(bound), lambda names: check(kind, properties=names, **limits, **given))
 
 
 @INTERFACE.taken_by
@@ -180,6 +183,7 @@ def conformance(
     """
     __tracebackhide__ = True
     from conclave.base.errors import ConclaveError
+    from conclave.checking.sizing import fitted
     from conclave.systems.conformance.conform import conform
     from conclave.systems.conformance.failure_text import failure_text
     from conclave.systems.conformance.pair import Pair
@@ -188,7 +192,7 @@ def conformance(
 
     try:
         name, kind = _found(model)
-        pair = Pair(_bound(model, name, kind, parameters), system)
+        pair = Pair(fitted(_bound(model, name, kind, parameters)), system)
         found = conform(pair, name, steps, runs) if run is None else follow(pair, start or {}, run)
     except ConclaveError as mistake:
         raise mistake.with_traceback(None) from None  # what matters is where it was asked

@@ -53,6 +53,7 @@ def run(chosen: argparse.Namespace) -> int:
     from conclave.command.follow import follow
     from conclave.command.show_explanation import explanation_as_dict, run_of, show_explanation
     from conclave.language.parameter_words import bind, parse_parameters
+    from conclave.language.sizes import roomy
     from conclave.systems.logs.event import Logs
     from conclave.systems.logs.explain import Explanation, explain, parameters_for
     from conclave.systems.logs.format import Files
@@ -65,7 +66,7 @@ def run(chosen: argparse.Namespace) -> int:
     given = parse_parameters(model, [word for word in chosen.logs if word not in files])
 
     def explained(logs: Logs) -> Explanation:
-        return explain(bind(model, parameters_for(model, logs, given)), logs, chosen.missing)
+        return explain(roomy(bind(model, parameters_for(model, logs, given))), logs, chosen.missing)
 
     logs = Files(files, chosen.group)
     found = follow(logs, explained) if chosen.follow else explained(logs.read())

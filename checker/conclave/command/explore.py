@@ -38,6 +38,7 @@ def run(chosen: argparse.Namespace) -> int:
     from conclave.checking.find_model import find_model
     from conclave.checking.simplify_counterexample import retold
     from conclave.language.parameter_words import bind, parse_parameters, title_of
+    from conclave.language.sizes import roomy
     from conclave.reports.live.server import serve
     from conclave.reports.live.session import Session
     from conclave.runs.choose import state_properties
@@ -60,7 +61,7 @@ def run(chosen: argparse.Namespace) -> int:
         return _write(chosen.output, explore(chosen.model, **values))
     try:
         serve(
-            Session(bound, properties, check),
+            Session(roomy(bound), properties, check),
             title,
             summary,
             chosen.port,

@@ -37,6 +37,7 @@ def run(chosen: argparse.Namespace) -> int:
     from conclave.checking.find_model import find_model
     from conclave.command.write_reports import check_picture, write_file, write_picture
     from conclave.language.parameter_words import bind, parse_parameters, title_of
+    from conclave.language.sizes import roomy
     from conclave.reports.small_graph import fold, reachable_graph
 
     kind = Path(chosen.output).suffix
@@ -49,7 +50,7 @@ def run(chosen: argparse.Namespace) -> int:
     model = find_model(chosen.model)
     bound = bind(model, parse_parameters(model, chosen.parameters))
     title = title_of(chosen.model, bound)
-    graph = reachable_graph(bound, title, chosen.most)
+    graph = reachable_graph(roomy(bound), title, chosen.most)
     if chosen.fold:
         graph = fold(graph)
     (write_picture if is_picture else write_file)(chosen.output, kinds[kind](graph))

@@ -116,6 +116,10 @@ def run(chosen: argparse.Namespace) -> int:
             live.tell,
         )
         result = ask(request, chosen.engine) if chosen.engine else ask_default(request)
+    if any(verdict.overflow for verdict in result.verdicts):
+        from conclave.checking.sizing import with_needed_sizes
+
+        result = with_needed_sizes(request, result)
     if chosen.engine in (None, AUTO, EXPLORER):
         result = _with_hint(request, result)
     if any(verdict.trace is not None for verdict in result.verdicts):

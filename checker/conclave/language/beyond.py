@@ -28,12 +28,12 @@ def go_beyond() -> None:
     _step.is_beyond = True
 
 
-def leave_range(problem: str) -> None:
-    """Note that a number leaves the range of its variable; raises ``ModelFault`` where nobody notes that."""
+def leave_range(fault: ModelFault) -> None:
+    """Note that a number leaves the range of its variable; raises the fault where nobody notes that."""
     if not _step.is_noted:
-        raise ModelFault(problem)
+        raise fault
     if _step.fault is None and not _step.is_beyond:
-        _step.fault = ModelFault(problem, here())
+        _step.fault = fault.at(here())
 
 
 @contextmanager

@@ -17,6 +17,7 @@ from typing import TYPE_CHECKING, Any, Generic, TypeVar, Union, cast, get_args, 
 from conclave.base.errors import ModelFault, ModelMistake, Position
 from conclave.language import types
 from conclave.language.expressions import Expression, evaluate
+from conclave.language.sizes import FIRST, INT, NEGATIVE, parts_of, room_of, size_of
 from conclave.language.source_places import here, mistake_here
 from conclave.language.values import RecordLiteral
 
@@ -85,9 +86,9 @@ _EXAMPLES = {
     "Range": "Range(8), or Range(1, 9)",
     "Map": "Map(Node, Status), or Map(Node, Status, initial=Status.IDLE)",
     "Set": "Set(Node)",
-    "Bag": "Bag(Node, most=4)",
-    "Fifo": "Fifo(Node, capacity=4)",
-    "Network": "Network(Node, carries=Message, capacity=4)",
+    "Bag": "Bag(Node), or Bag(Node, most=4)",
+    "Fifo": "Fifo(Node), or Fifo(Node, capacity=4)",
+    "Network": "Network(Node, carries=Message)",
     "Uniform": "Uniform(Range(6))",
 }
 
@@ -102,12 +103,14 @@ def declared(of: Any) -> Domain[Any]:
         return _EnumClass(of)
     if of is bool:
         return Bool
+    if of is int:
+        return Integer
     if get_origin(of) in (Union, UnionType) and len(get_args(of)) == 2 and get_args(of)[1] is type(None):
         return _OptionalOf(get_args(of)[0])  # Status | None
     if isinstance(of, Expression):
         raise mistake_here(f"{of} is a number, not a type", f"numbers need bounds: Range({of}) holds those below it")
-    remedy = "use Bool, Range(...), an Enum class, Optional, Record, Map, Set, Bag or Fifo"
-    if of is int or isinstance(of, int):
+    remedy = "use Bool, int, Range(...), an Enum class, Optional, Record, Map, Set, Bag or Fifo"
+    if isinstance(of, int):
         remedy = "numbers need bounds: Range(low, high) holds low, ..., high - 1"
     shown = of.__name__ if isinstance(of, type) else repr(of)
     raise mistake_here(f"{shown} is not a type of the language", remedy)
@@ -132,6 +135,36 @@ class _Bool(Domain[bool]):
 
 Bool: Domain[bool] = _Bool()
 """False and True."""
+
+
+class _Integer(Domain[int]):
+    def resolve(self, known: Mapping[str, Any], model: Any) -> types.Type:
+        return types.IntType(-size_of(model, NEGATIVE, 0), size_of(model, INT, FIRST) - 1, is_open=True)
+
+    def __repr__(self) -> str:
+        return "int"
+
+
+Integer: Domain[int] = _Integer()
+"""What ``int`` declares: whole numbers, whose range Conclave finds. A variable starts at 0."""
+
+
+def is_unbounded(of: Domain[Any]) -> bool:
+    """Whether a type has no end of values, since a size in it is left open."""
+    return any(
+        part is Integer or None in (getattr(part, "capacity", 0), getattr(part, "most", 0)) for _, part in parts_of(of)
+    )
+
+
+def listed(of: Any, what: str) -> Domain[Any]:
+    """The domain that ``of`` declares, where all its values are needed; ``ModelMistake`` if they have no end."""
+    found = declared(of)
+    if is_unbounded(found):
+        raise mistake_here(
+            f"{what} must have a list of values, but int and collections without a size have none",
+            "numbers need bounds here: Range(low, high) holds low, ..., high - 1",
+        )
+    return found
 
 
 def is_same(one: object, other: object) -> bool:
@@ -232,7 +265,7 @@ class Map(Domain["Map[K, V]"], Generic[K, V]):
     """
 
     def __init__(self, domain: Of[K], of: Of[V], initial: Any = None) -> None:
-        self.domain = declared(domain)
+        self.domain = listed(domain, "the keys of a Map")
         self.of = declared(of)
         self.initial = initial
 
@@ -321,16 +354,17 @@ class Bag(Domain["Bag[T]"], Generic[T]):
     says, in Python and in every engine. If an algorithm may take any element, let a parameter of the rule choose it.
     """
 
-    def __init__(self, of: Of[T], *, most: Bound, initial: Any = None) -> None:
+    def __init__(self, of: Of[T], *, most: Bound | None = None, initial: Any = None) -> None:
         self.of = declared(of)
         self.most = most
         self.initial = initial
 
     def resolve(self, known: Mapping[str, Any], model: Any) -> types.Type:
-        most = _bound(self.most, known, model, "the size of a Bag")
+        given = None if self.most is None else _bound(self.most, known, model, "the size of a Bag")
+        size, most = room_of(model, self, "most", given)
         if most < 1:
             raise ModelMistake(f"a Bag of at most {most} elements", "give it room for one at least")
-        return types.BagType(packable(self.of.resolve(known, model), in_bag=True), most)
+        return types.BagType(packable(self.of.resolve(known, model), in_bag=True), most, size)
 
     if TYPE_CHECKING:
 
@@ -352,16 +386,17 @@ class Fifo(Domain["Fifo[T]"], Generic[T]):
     are the first ones, and ``del q[k:]`` drops the others.
     """
 
-    def __init__(self, of: Of[T], *, capacity: Bound, initial: Any = None) -> None:
+    def __init__(self, of: Of[T], *, capacity: Bound | None = None, initial: Any = None) -> None:
         self.of = declared(of)
         self.capacity = capacity
         self.initial = initial
 
     def resolve(self, known: Mapping[str, Any], model: Any) -> types.Type:
-        capacity = _bound(self.capacity, known, model, "the capacity of a Fifo")
+        given = None if self.capacity is None else _bound(self.capacity, known, model, "the capacity of a Fifo")
+        size, capacity = room_of(model, self, "capacity", given)
         if capacity < 1:
             raise ModelMistake(f"a Fifo of capacity {capacity}", "give it room for one element at least")
-        return types.FifoType(packable(self.of.resolve(known, model), in_bag=False), capacity)
+        return types.FifoType(packable(self.of.resolve(known, model), in_bag=False), capacity, size)
 
     if TYPE_CHECKING:
 

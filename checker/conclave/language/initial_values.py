@@ -112,7 +112,10 @@ def declared_values(of: Type, declared: Domain[Any], model: Any) -> InitialValue
         fields = zip(declared.fields.values(), of.types, strict=True)
         parts = [declared_values(its, field, model) for field, its in fields]
     if not parts:
-        return initial_values(of, initial, model)
+        found = initial_values(of, initial, model)
+        if found.kind is not InitialKind.LISTED:
+            domains.listed(declared, "a variable that starts with any value")
+        return found
     if all(part.kind is InitialKind.ANYTHING for part in parts):
         return InitialValues(InitialKind.ANYTHING, of)
     if math.prod(part.count for part in parts) > MOST_WAYS:

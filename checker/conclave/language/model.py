@@ -22,6 +22,7 @@ from conclave.language.network_view import NetworkView
 from conclave.language.params import Parameter, Setting
 from conclave.language.party import OneParty, Parties, everybody
 from conclave.language.party_crashes import crash_rules, party_variables
+from conclave.language.sizes import SIZES, Overflow
 from conclave.language.source_places import mistake_here, mistake_of, position_of
 from conclave.language.timers import RunningDown, tick, timers_of
 from conclave.language.types import Plain, Type
@@ -136,7 +137,8 @@ class Model:
     def __init__(self, **parameters: Any) -> None:
         self._read_body()  # again: a notebook may have given the class another rule since
         put = self.__dict__.__setitem__
-        put("parameters", self._bind(parameters))
+        sizes = parameters.pop(SIZES, {})
+        put("parameters", self._bind(parameters) | ({SIZES: sizes} if sizes else {}))
         put("_given", tuple(parameters))
         put("_resolved", {})
         put("_sent", [])
@@ -189,6 +191,11 @@ class Model:
                 is_declared = isinstance(declared, Domain)
                 values[name] = (declared_values if is_declared else initial_values)(of, declared, self)
             except Exception as problem:
+                if isinstance(problem, Overflow) and problem.size.is_open:
+                    self.__dict__.clear()
+                    room = 1 << problem.needed.bit_length()
+                    Model.__init__(self, **parameters, **{SIZES: {**sizes, problem.size.name: room}})
+                    return
                 mistake = mistake_of(problem, f"the initial value of {name}", place)
                 if isinstance(mistake, ModelMistake) and not mistake.remedy:
                     mistake = ModelMistake(mistake.problem, f"initial= takes values of {of}", mistake.position)

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, field, replace
 from enum import Enum
 from itertools import permutations
 from typing import TYPE_CHECKING, Any, Generic, TypeVar
@@ -11,11 +11,12 @@ from typing import TYPE_CHECKING, Any, Generic, TypeVar
 from conclave.base.errors import ModelMistake
 from conclave.language import types
 from conclave.language.counters import counters_in
-from conclave.language.domains import Bound, Domain, Of, declared, packable
+from conclave.language.domains import Bound, Domain, Of, declared, listed, packable
 from conclave.language.ever_sent import SaidType
 from conclave.language.expressions import evaluate
 from conclave.language.params import UNLIMITED
 from conclave.language.party import together
+from conclave.language.sizes import Size, room_of
 
 K = TypeVar("K")
 T = TypeVar("T")
@@ -50,6 +51,13 @@ class Links:
     duplicates: int
     groups: tuple[types.Type, ...] = ()
     """Links are between those of different types; none: from everybody to everybody."""
+    bound: Size | None = field(default=None, compare=False, repr=False)
+    """Which size of the model ``capacity`` is."""
+
+    @property
+    def is_open(self) -> bool:
+        """Whether the author has left the capacity out: then no link is too full to duplicate a message."""
+        return self.bound is not None and self.bound.is_open
 
     def has(self, source: types.Plain, target: types.Plain) -> bool:
         """Whether there is a link from one to the other."""
@@ -78,8 +86,8 @@ class Links:
         if self.forgets_nothing:
             return SaidType(self.carries, types.BoolType())
         if self.order is FIFO:
-            return types.FifoType(self.carries, self.capacity)
-        return types.BagType(self.carries, self.capacity)
+            return types.FifoType(self.carries, self.capacity, self.bound)
+        return types.BagType(self.carries, self.capacity, self.bound)
 
     @property
     def type(self) -> types.MapType:
@@ -88,12 +96,13 @@ class Links:
 
 
 class Network(Domain["Network[K, T]"], Generic[K, T]):
-    """A link from every node to every node, each holding at most ``capacity`` messages of type ``carries``.
+    """A link from every node to every node, for messages of type ``carries``.
 
     ``Network(Node, store, ...)`` has links from every node to the ``store`` and back, and none among nodes.
 
     ``send(source, target, message)`` puts a message on its way; one ``@receive`` instance takes it off
-    again. A full link is a fault of the model. At most ``losses`` messages get lost and ``duplicates``
+    again. A link holds as many messages as it has to; if a ``capacity`` is given, a message more is a model error,
+    and a full link duplicates nothing. At most ``losses`` messages get lost and ``duplicates``
     are delivered twice over a whole run (``UNLIMITED``: any number); both are steps of the environment.
     On a FIFO link it is the next message that gets lost or doubled. In a model that says who is alive
     (``is_alive``), a message to a node that is down vanishes.
@@ -109,11 +118,11 @@ class Network(Domain["Network[K, T]"], Generic[K, T]):
         *others: Of[K],
         carries: Of[T],
         order: Order = FIFO,
-        capacity: Bound = 1,
+        capacity: Bound | None = None,
         losses: Bound = 0,
         duplicates: Bound = 0,
     ) -> None:
-        self.ends = tuple(declared(of) for of in (node, *others))
+        self.ends = tuple(listed(of, "the nodes of a Network") for of in (node, *others))
         self.carries = declared(carries)
         self.order = order
         self.capacity = capacity
@@ -131,16 +140,22 @@ class Network(Domain["Network[K, T]"], Generic[K, T]):
         if not isinstance(order, Order):
             raise ModelMistake(f"order={order!r}", "write order=FIFO or order=ANY")
         carries = packable(self.carries.resolve(known, model), in_bag=order is ANY)
-        numbers = {}
+        numbers = []
         for name in ("capacity", "losses", "duplicates"):
             number = evaluate(getattr(self, name), known, model)
+            if name == "capacity" and self.capacity is None:
+                number = 1
             least = 1 if name == "capacity" else UNLIMITED
             if not isinstance(number, int) or isinstance(number, bool) or number < least:
                 raise ModelMistake(
                     f"{name}={number!r} of a Network", f"give a whole number of at least {max(least, 0)}"
                 )
-            numbers[name] = number
-        links = Links(node, carries, order, **numbers, groups=ends if len(ends) > 1 else ())
+            numbers.append(number)
+        capacity, losses, duplicates = numbers
+        links = Links(node, carries, order, capacity, losses, duplicates, ends if len(ends) > 1 else ())
+        if not links.forgets_nothing:
+            size, room = room_of(model, self, "capacity", None if self.capacity is None else links.capacity, first=1)
+            links = replace(links, capacity=room, bound=size)
         if links.forgets_nothing and carries.size > MOST_SAID:
             raise ModelMistake(
                 f"{carries.size} different messages on a network that loses, duplicates and reorders without bound; "

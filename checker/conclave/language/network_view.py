@@ -6,6 +6,7 @@ from typing import TYPE_CHECKING, Any
 
 from conclave.base.errors import ModelFault, ModelMistake
 from conclave.language.network import Order
+from conclave.language.sizes import Overflow
 from conclave.language.values import Slot, View, lift, lower
 
 if TYPE_CHECKING:
@@ -47,10 +48,12 @@ class NetworkView:
             queue.place().write(queue.type.with_(queue.plain, plain))
         elif arrives:
             if len(queue) >= self._links.capacity:
-                raise ModelFault(
+                assert self._links.bound is not None
+                raise Overflow(
                     f"the link from {self._links.node.show(source)} to {self._links.node.show(target)} is full: "
-                    f"{self._name} has capacity {self._links.capacity}; give it more room, such as "
-                    f"Network(..., capacity={self._links.capacity + 1}), or wait with when(...)"
+                    f"{self._name} has capacity {self._links.capacity}",
+                    self._links.bound,
+                    len(queue) + 1,
                 )
             put = queue.append if self._links.order is Order.FIFO else queue.add
             put(lift(self._links.carries, plain))

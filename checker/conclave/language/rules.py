@@ -9,7 +9,7 @@ from typing import Any, TypeVar, overload
 
 from conclave.base.errors import Disabled
 from conclave.language.beyond import go_beyond
-from conclave.language.domains import Domain, declared
+from conclave.language.domains import Domain, declared, listed
 from conclave.language.marks import INITIAL, INVARIANT, MARK, put_mark
 from conclave.language.source_places import mistake_here
 
@@ -56,6 +56,10 @@ class RuleMark:
     at: Domain[Any] | None = None
     timing: Timing = Timing.LATE
     may_hang: bool = False
+
+
+def _declared(parameters: dict[str, Any]) -> dict[str, Domain[Any]]:
+    return {name: listed(of, f"the parameter {name} of a rule") for name, of in parameters.items()}
 
 
 def _fairness(fair: object, name: str) -> Fairness:
@@ -118,7 +122,7 @@ def rule(
             RuleMark(
                 RuleKind.RULE,
                 _fairness(fair, function.__name__),
-                {name: declared(of) for name, of in parameters.items()},
+                _declared(parameters),
                 by=by,
                 timing=_timing(prompt, fair, function.__name__),
                 may_hang=may_hang,
@@ -141,7 +145,7 @@ def fault(*bare: Any, **parameters: Any) -> Any:
         return put_mark(
             function,
             MARK,
-            RuleMark(RuleKind.FAULT, Fairness.NONE, {name: declared(of) for name, of in parameters.items()}),
+            RuleMark(RuleKind.FAULT, Fairness.NONE, _declared(parameters)),
         )
 
     return decorate(bare[0]) if bare else decorate
@@ -183,7 +187,7 @@ def receive(
             RuleMark(
                 RuleKind.RECEIVE,
                 _fairness(fair, function.__name__),
-                {name: declared(of) for name, of in parameters.items()},
+                _declared(parameters),
                 network,
                 at=None if at is None else declared(at),
                 timing=_timing(prompt, fair, function.__name__),

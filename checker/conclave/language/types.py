@@ -14,6 +14,9 @@ from functools import cached_property
 from itertools import product
 from typing import Any
 
+from conclave.base.errors import ModelFault
+from conclave.language.sizes import INT, NEGATIVE, Overflow, Size
+
 Plain = Any
 """A plain immutable value of some type."""
 
@@ -87,6 +90,10 @@ class Type:
     def show(self, value: Plain) -> str:
         """The value as a reader wants to see it."""
         return str(value)
+
+    def overflow(self, number: int) -> ModelFault:
+        """What is wrong with a number, or with so many elements, that the type has no room for."""
+        return ModelFault(f"{number} is outside {self}")
 
     def __iter__(self) -> Iterator[Plain]:
         return self.values()
@@ -207,6 +214,18 @@ class IntType(ScalarType):
     most: int
     is_timer: bool = field(default=False, compare=False, kw_only=True)
     """Whether a variable of this type goes down by itself; values are numbers like others."""
+    is_open: bool = field(default=False, repr=False, kw_only=True)
+    """Whether it stands for ``int``, with the range that has been needed so far."""
+
+    @property
+    def first(self) -> Plain:
+        return 0 if self.is_open else self.least
+
+    def overflow(self, number: int) -> ModelFault:
+        if not self.is_open:
+            return super().overflow(number)
+        size, needed = (Size(NEGATIVE), -number) if number < 0 else (Size(INT), number + 1)
+        return Overflow(f"{number} is outside the room that int has here", size, needed)
 
     @property
     def size(self) -> int:
@@ -226,7 +245,7 @@ class IntType(ScalarType):
         return self.least + index
 
     def __str__(self) -> str:
-        return f"Range({self.least}, {self.most + 1})"
+        return "int" if self.is_open else f"Range({self.least}, {self.most + 1})"
 
 
 @dataclass(frozen=True)
@@ -542,6 +561,11 @@ class BagType(Type):
 
     of: Type
     most: int
+    bound: Size | None = field(default=None, compare=False, repr=False)
+    """Which size of the model ``most`` is."""
+
+    def overflow(self, number: int) -> ModelFault:
+        return _full(f"a bag of at most {self.most} elements is full", self.bound, number)
 
     @cached_property
     def size(self) -> int:
@@ -606,6 +630,11 @@ class FifoType(Type):
 
     of: Type
     capacity: int
+    bound: Size | None = field(default=None, compare=False, repr=False)
+    """Which size of the model ``capacity`` is."""
+
+    def overflow(self, number: int) -> ModelFault:
+        return _full(f"a queue of capacity {self.capacity} is full", self.bound, number)
 
     @cached_property
     def size(self) -> int:
@@ -641,6 +670,10 @@ class FifoType(Type):
 
     def __str__(self) -> str:
         return f"Fifo({self.of}, capacity={self.capacity})"
+
+
+def _full(problem: str, size: Size | None, needed: int) -> ModelFault:
+    return ModelFault(problem) if size is None else Overflow(problem, size, needed)
 
 
 def _combinations(parts: tuple[Type, ...]) -> Iterator[tuple[Plain, ...]]:

@@ -79,7 +79,7 @@ def lower(of: Type, value: Any, is_compared: bool = False) -> Plain:
                 go_beyond()
             return value
         if not of.contains(value):
-            raise ModelFault(f"{show(value)} is outside {of}")
+            raise of.overflow(value) if type(value) is int else ModelFault(f"{show(value)} is outside {of}")
         return value
     if isinstance(of, types.RecordType) and isinstance(value, RecordLiteral):
         return _record(of, value.fields, is_compared)
@@ -87,11 +87,11 @@ def lower(of: Type, value: Any, is_compared: bool = False) -> Plain:
         return frozenset(lower(of.of, element, is_compared) for element in value)
     if isinstance(of, types.BagType) and isinstance(value, list | tuple):
         if len(value) > of.most:
-            raise ModelFault(f"a bag of at most {of.most} elements is full")
+            raise of.overflow(len(value))
         return of.canonical([lower(of.of, element, is_compared) for element in value])
     if isinstance(of, types.FifoType) and isinstance(value, list | tuple):
         if len(value) > of.capacity:
-            raise ModelFault(f"a queue of capacity {of.capacity} is full")
+            raise of.overflow(len(value))
         return tuple(lower(of.of, element, is_compared) for element in value)
     if isinstance(of, types.MapType):
         if isinstance(value, Mapping) and set(value) == set(of.keys):
@@ -108,7 +108,7 @@ def stored(of: Type, value: Any) -> Plain:
     """
     is_number = isinstance(of, types.IntType) and isinstance(value, int) and not isinstance(value, bool)
     if is_number and not of.contains(value):
-        leave_range(f"{value} is outside {of}")
+        leave_range(of.overflow(value))
         return value
     return lower(of, value)
 
@@ -387,7 +387,7 @@ class BagView(_Elements):
         place = self.place()
         held = place.read()
         if len(held) >= self.type.most:
-            raise ModelFault(f"a bag of at most {self.type.most} elements is full")
+            raise self.type.overflow(len(held) + 1)
         place.write(self.type.canonical((*held, plain)))
 
 
@@ -403,7 +403,7 @@ class FifoView(_Elements):
         place = self.place()
         held = place.read()
         if len(held) >= self.type.capacity:
-            raise ModelFault(f"a queue of capacity {self.type.capacity} is full")
+            raise self.type.overflow(len(held) + 1)
         place.write((*held, plain))
 
     def popleft(self) -> Any:

@@ -222,7 +222,7 @@ class Interpreter:
             _take(view, links, message)
             return
         if len(view) >= links.capacity:
-            raise Disabled
+            raise links.link.overflow(len(view) + 1) if links.is_open else Disabled
         if links.order is Order.FIFO:
             view.place().write((message, *view.plain))
         else:
@@ -254,7 +254,7 @@ def fault_of(problem: Exception) -> ModelFault:
         return problem
     place = place_in(problem)
     if isinstance(problem, ModelFault):
-        return ModelFault(problem.problem, place)
+        return problem.at(place)
     if isinstance(problem, AssertionError):
         words = str(problem).partition("\n")[0]  # pytest adds lines of its own
         return ModelFault(f"an assertion fails: {words}" if words else "an assertion fails", place)

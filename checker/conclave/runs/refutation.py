@@ -20,8 +20,7 @@ def refuted(judge: Judge, one: Property, trace: Trace) -> Verdict:
     try:
         holds = holds_at_end(one, trace)
     except ModelFault as fault:
-        reason = f"the property cannot be evaluated: {fault.problem}"
-        return judge.says(one, Outcome.MODEL_ERROR, reason, trace=trace, position=fault.position)
+        return judge.failed(one, fault, trace, "the property cannot be evaluated: ")
     if holds:
         raise ReplayError(f"the {judge.engine} reports a violation of {one.name} where the interpreter sees none")
     place = trace.steps[-1].position if trace.steps else None

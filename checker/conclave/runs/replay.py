@@ -3,11 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from dataclasses import replace
 
 from conclave.base.errors import ConclaveError
 from conclave.language.counters import counts_on
 from conclave.language.model import Model, Rule, State
-from conclave.language.steps import Step
+from conclave.language.steps import Argument, Step
+from conclave.language.types import Type
 from conclave.runs.horizon import HORIZONS
 from conclave.runs.interpreter import Interpreter, Message, StepOutcome
 from conclave.runs.trace import Trace, TraceStep, changes_between
@@ -47,6 +49,25 @@ def replay(model: Model, initial: State, steps: Sequence[Step], loop_start: int 
         if state != knot and not counts_on(model):
             raise ReplayError("the loop of the run does not close")
     return Trace(model, initial, tuple(made), loop_start)
+
+
+def replay_in(model: Model, trace: Trace) -> Trace:
+    """A run of the same configuration with smaller sizes, as one of ``model``."""
+    rules = {rule.name: rule for rule in model.rules}
+    steps = []
+    for one in trace:
+        given = zip(taken_by(model, rules[one.step.rule]), one.step.arguments, strict=True)
+        steps.append(Step(one.step.rule, tuple(Argument(name, of, old.value) for (name, of), old in given)))
+    return replace(replay(model, trace.initial, steps, trace.loop_start), remark=trace.remark)
+
+
+def taken_by(model: Model, rule: Rule) -> list[tuple[str, Type]]:
+    """The names and types of what a rule takes; first the ends of the link and the message, if it takes one."""
+    own = [(parameter.name, parameter.type) for parameter in rule.parameters]
+    if rule.network is None:
+        return own
+    links = model.networks[rule.network]
+    return [*zip(rule.message_names, (links.node, links.node, links.carries), strict=True), *own]
 
 
 def trace_step(model: Model, rule: Rule, number: int, before: State, outcome: StepOutcome) -> TraceStep:

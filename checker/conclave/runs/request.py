@@ -77,6 +77,10 @@ class Request:
 
     known_depth: int | None = None
     """The depth of the state space, where an exhaustive search has found it."""
+    finds_sizes: bool = True
+    """Whether to search again with more room after an overflow of an open size; otherwise that is a model error."""
+    most_states: int | None = None
+    """About so many states the explorer may find before it stops."""
 
     def __post_init__(self) -> None:
         if self.threads is not None and not (isinstance(self.threads, int) and self.threads >= 1):

@@ -9,10 +9,11 @@ from enum import Enum
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, NoReturn
 
-from conclave.base.errors import Position, UsageError
+from conclave.base.errors import ModelFault, Position, UsageError
 from conclave.language.model import Model
 from conclave.language.parameter_words import titled
 from conclave.language.properties import Property, TemporalProperty
+from conclave.language.sizes import Overflow
 from conclave.language.warnings import ModelWarning
 from conclave.runs.claims import plain
 from conclave.runs.pictures import picture
@@ -77,6 +78,8 @@ class Verdict:
     """Whether no run to a violation is shorter than the one that is shown."""
     horizon: str = ""
     """The bounds of the model that cut runs short (see ``within``): what holds does so up to there."""
+    overflow: Overflow | None = None
+    """The model error, if it is that a size does not suffice."""
 
     def __bool__(self) -> NoReturn:
         """``assert run.verdict(name)`` would pass whatever the answer is."""
@@ -119,6 +122,13 @@ class Judge:
             horizon=self.horizon,
             **evidence,
         )
+
+    def failed(self, one: Property | TemporalProperty, fault: ModelFault, trace: Trace, about: str = "") -> Verdict:
+        """The verdict that a run comes to a model error. about: words before what is wrong."""
+        overflow, reason = fault if isinstance(fault, Overflow) else None, f"{about}{fault.problem}"
+        if overflow is not None and not overflow.size.is_open:
+            reason += f"; leave {overflow.size.keyword}= out, and Conclave finds the room that is needed"
+        return self.says(one, Outcome.MODEL_ERROR, reason, trace=trace, position=fault.position, overflow=overflow)
 
 
 @dataclass(frozen=True)
@@ -218,6 +228,8 @@ class Run:
     """Whether somebody stopped the work before its end."""
     left_out: Mapping[str, str] = field(default_factory=dict)
     """Properties that are not asked with these parameters, and what is lacking."""
+    sizes: tuple[str, ...] = ()
+    """The sizes that the author has left open, with values that suffice: "net capacity=4"."""
     warnings: tuple[ModelWarning, ...] = ()
     """Why the verdicts may be about something other than the author of the model meant."""
 
@@ -238,6 +250,7 @@ class Run:
             names.setdefault(why, []).append(name)
         return [
             *self.notes,
+            *([f"sizes that suffice: {', '.join(self.sizes)}"] if self.sizes else []),
             *(f"not checked ({why}): {', '.join(of)}" for why, of in names.items()),
         ]
 

@@ -206,7 +206,7 @@ def explore(
                     )
                 )
             last = now
-            if found.is_late:
+            if found.is_late or (request.most_states is not None and search.states > request.most_states):
                 break
     except KeyboardInterrupt:
         found.interrupted = not found.is_late

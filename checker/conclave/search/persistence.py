@@ -7,7 +7,9 @@ from collections.abc import Callable, Sequence
 from contextlib import ExitStack
 from dataclasses import dataclass, replace
 from pathlib import Path
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
+
+from conclave.language.sizes import enlarged
 
 if TYPE_CHECKING:
     from conclave.language.properties import Property
@@ -69,13 +71,22 @@ def checkpoint_of(
     """What is kept of a search in a directory; raises ``UsageError`` where it is of another one."""
     from conclave.search.disk.checkpoint import Checkpoint
 
-    identity = {
+    identity: dict[str, Any] = {
         "title": request.title,
         "properties": ", ".join(one.name for one in properties),
         "rules": [f"{rule.kind.value} {rule.name}, {rule.fairness.value} fairness" for rule in request.model.rules],
         "problem": problem.digest(native.digest),
     }
-    return Checkpoint(directory, identity)
+    sizes = enlarged(request.model)
+    return Checkpoint(directory, identity | ({"sizes": dict(sizes)} if sizes else {}))
+
+
+def sizes_kept(directory: Path | str) -> dict[str, int]:
+    """The sizes that had been found when the checkpoint in a directory was written, if there is one."""
+    from conclave.search.disk.checkpoint import identity_in
+
+    sizes: dict[str, int] = identity_in(Path(directory)).get("sizes", {})
+    return sizes
 
 
 @dataclass(frozen=True)

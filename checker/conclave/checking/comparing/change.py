@@ -63,4 +63,5 @@ def change(title: str, old: Request, new: Request, seen: Sequence[str]) -> Versi
     """Check two versions and compare them. seen: what counts as seen. Raises as ``difference`` does."""
     options = {"exhaustive": True, "bounds": True}
     before, after = (ask(replace(one, options=options)) for one in (old, new))
+    old, new = replace(old, model=before.model), replace(new, model=after.model)  # with the sizes that were found
     return VersionChange(title, retold(before), retold(after), difference(old, new, seen))

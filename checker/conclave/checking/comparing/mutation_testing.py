@@ -24,6 +24,7 @@ from conclave.checking.comparing.mutants import Mutant
 from conclave.checking.comparing.observations import words_of
 from conclave.checking.engine import ask
 from conclave.checking.find_model import files_read, find_model
+from conclave.checking.sizing import fitted
 from conclave.checking.suites.check_suites import processes_for
 from conclave.checking.suites.compare import compare, dead_rules
 from conclave.checking.suites.suite import Configuration
@@ -240,7 +241,7 @@ def _words(found: BehaviorDifference) -> str:
 
 
 def _request(model: type[Model], configuration: Configuration, deadline: Deadline | None = None) -> Request:
-    bound = bind(model, parameters_of_table(model, configuration.parameters))
+    bound = fitted(bind(model, parameters_of_table(model, configuration.parameters)))
     return Request(
         bound, configuration.model, memory=MEMORY, threads=1, deadline=deadline or Deadline(), has_company=True
     )

@@ -296,8 +296,7 @@ class Simulation:
         if trace.fault is None:
             verdict = refuted(self._judge, one, trace)
         else:
-            fault = trace.fault
-            verdict = self._judge.says(one, Outcome.MODEL_ERROR, fault.problem, trace=trace, position=fault.position)
+            verdict = self._judge.failed(one, trace.fault, trace)
         self.found[one] = verdict
         if self.request.tell is not None:
             self.request.tell(verdict)

@@ -210,8 +210,7 @@ def state_verdict(asked: Asked, k: int, effort: Effort) -> tuple[Verdict, Symbol
     if found.initial is not None:
         trace = replay(model, found.initial, found.steps)
         if trace.fault is not None:
-            fault = trace.fault
-            verdict = judge.says(one, found.outcome, fault.problem, trace=trace, position=fault.position)
+            verdict = judge.failed(one, trace.fault, trace)
         else:
             verdict = refuted(judge, one, trace)
             if found.outcome is Outcome.MODEL_ERROR and verdict.outcome is not Outcome.MODEL_ERROR:

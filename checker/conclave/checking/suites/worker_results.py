@@ -18,14 +18,12 @@ from conclave.base.errors import Position
 from conclave.base.sent_files import as_sent
 from conclave.checking.suites.compare import Checked
 from conclave.language.counters import forget_lost
-from conclave.language.model import Model, Rule
+from conclave.language.model import Model
+from conclave.language.sizes import enlarged, resized
 from conclave.language.steps import Argument, Step
-from conclave.language.types import Type
-from conclave.runs.replay import replay
+from conclave.runs.replay import replay, taken_by
 from conclave.runs.trace import Trace
 from conclave.runs.verdict import Verdict
-
-_MODEL = "model"
 
 
 def to_bytes(checked: Checked | Verdict) -> bytes:
@@ -42,8 +40,8 @@ def from_bytes(data: bytes, bound: Callable[[], Model]) -> Checked:
 
 
 class _Writer(pickle.Pickler):
-    def persistent_id(self, thing: Any) -> str | None:
-        return _MODEL if isinstance(thing, Model) else None
+    def persistent_id(self, thing: Any) -> tuple[tuple[str, int], ...] | None:
+        return tuple(enlarged(thing).items()) if isinstance(thing, Model) else None
 
     def reducer_override(self, thing: Any) -> Any:
         if isinstance(thing, Position):
@@ -60,10 +58,14 @@ class _Writer(pickle.Pickler):
 class _Reader(pickle.Unpickler):
     def __init__(self, source: io.BytesIO, bound: Callable[[], Model]) -> None:
         super().__init__(source)
-        self._bound = cache(bound)
+        self._bound = cache(lambda sizes: _with_sizes(bound(), dict(sizes)))
 
-    def persistent_load(self, name: str) -> Model:
-        return self._bound()
+    def persistent_load(self, sizes: tuple[tuple[str, int], ...]) -> Model:
+        return self._bound(sizes)
+
+
+def _with_sizes(model: Model, sizes: dict[str, int]) -> Model:
+    return model if sizes == enlarged(model) else resized(model, sizes)
 
 
 def _replayed(
@@ -75,15 +77,6 @@ def _replayed(
     made = [
         Step(name, tuple(Argument(title, of, of.join(at)) for (title, of), at in zip(taken, values, strict=True)))
         for name, values in steps
-        for taken in [_taken_by(model, rules[name])]
+        for taken in [taken_by(model, rules[name])]
     ]
     return replace(replay(model, state, made, loop_start), remark=remark)
-
-
-def _taken_by(model: Model, rule: Rule) -> list[tuple[str, Type]]:
-    """The names and types of what a rule takes; first the ends of the link and the message, if it takes one."""
-    own = [(parameter.name, parameter.type) for parameter in rule.parameters]
-    if rule.network is None:
-        return own
-    links = model.networks[rule.network]
-    return [*zip(rule.message_names, (links.node, links.node, links.carries), strict=True), *own]

@@ -13,6 +13,7 @@ from typing import Any
 
 from conclave.language.ever_sent import SaidType
 from conclave.language.model import State
+from conclave.language.sizes import SIZES
 from conclave.language.types import (
     BagType,
     BoolType,
@@ -50,7 +51,9 @@ def trace_itf(trace: Trace) -> str:
         "format": "ITF",
         "format-description": _FORMAT,
         "source": type(trace.model).__name__,
-        "description": " ".join([type(trace.model).__name__, *(f"{k}={v}" for k, v in trace.model.parameters.items())]),
+        "description": " ".join(
+            [type(trace.model).__name__, *(f"{k}={v}" for k, v in trace.model.parameters.items() if k != SIZES)]
+        ),
     }
     if trace.fault is not None:
         meta["status"] = "violation"

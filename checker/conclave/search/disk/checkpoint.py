@@ -34,6 +34,14 @@ Identity = dict[str, Any]
 """What is searched, for people and for comparing: title, properties, and digests."""
 
 
+def identity_in(directory: Path) -> Identity:
+    """What the checkpoint in a directory is of; empty if there is none that can be read."""
+    try:
+        return dict(json.loads(json.loads((directory / _MANIFEST).read_text())["body"])["identity"])
+    except (OSError, ValueError, LookupError, TypeError):
+        return {}
+
+
 class Checkpoint:
     """A checkpoint, which may not have been written yet. identity: what it has to be a checkpoint of.
 
