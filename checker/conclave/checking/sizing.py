@@ -30,6 +30,8 @@ MOST_NUMBERS = 1 << 24
 
 _GLANCE = 500_000
 """States that are searched for violations once it is known that there is no end to them."""
+_GLANCES = 2
+"""So often sizes are enlarged for that."""
 _ASIDE = 3_000_000
 """States of a search whose only purpose is to find sizes."""
 
@@ -191,16 +193,20 @@ class _Sizing:
 
     def _glance(self, run: Run, why: str) -> Run:
         """The answer about a model without an end: the violations that are near, and unknown for the rest."""
-        self._endless, model = why, run.model
+        self._endless = why
         asked = {one.name for one in self._request.chosen.states}
-        if not self._opens_given and (asked - self._violated.keys() or not asked):
-            growing = {size: now for size, now in open_sizes(model).items() if size.is_in_state and now}
-            sizes = {size.name: _with_spare(model, size, max(now, 7) + 1) for size, now in growing.items()}
-            explores = self._engine in (AUTO, EXPLORER)
-            options = {} if explores else self._request.options
-            with suppress(ModelMistake, GaveUp):
-                larger = resized(model, sizes)
+        explores = self._engine in (AUTO, EXPLORER)
+        options = {} if explores else self._request.options
+        for _ in range(_GLANCES):
+            if self._opens_given or asked <= self._violated.keys() or self._overflowed(run) is None:
+                break
+            growing = {size: now for size, now in open_sizes(run.model).items() if size.is_in_state and now}
+            sizes = {size.name: _with_spare(run.model, size, max(now, 7) + 1) for size, now in growing.items()}
+            try:
+                larger = resized(run.model, sizes)
                 run = self._search(larger, EXPLORER if explores else "", options=options, most_states=_GLANCE)
+            except (ModelMistake, GaveUp):
+                break
         return self._unknown(run, why)
 
     def _unknown(self, run: Run, why: str) -> Run:
