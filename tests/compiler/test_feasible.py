@@ -35,7 +35,7 @@ class Wide(Model):
 def test_too_many_initial_states(n: int) -> None:
     """10! are fewer than ten million, and 11! are more."""
     with pytest.raises(UsageError, match="the largest n that would do is n=10"):
-        check(ChangRoberts, n=n)
+        check(ChangRoberts, n=n, engine="explorer")
 
 
 def test_a_rule_with_a_million_choices(tmp_path: Path) -> None:

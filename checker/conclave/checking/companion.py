@@ -123,9 +123,9 @@ def question_of(request: Request, engine: str, memory: int) -> bytes | None:
     place = _Place(os.getpid(), memory, loaded_from(kind))
     left = request.deadline.left
     try:
-        return pickle.dumps(place) + pickle.dumps(
-            _Question(kind, request.model.parameters, engine, request.name, tuple(request.properties), memory, left)
-        )
+        parameters, properties = request.model.parameters, tuple(request.properties)
+        question = _Question(kind, parameters, engine, request.name, properties, memory, left, dict(request.options))
+        return pickle.dumps(place) + pickle.dumps(question)
     except (pickle.PicklingError, AttributeError):  # a class within a function, or one that was defined anew since
         return None
 
@@ -150,6 +150,7 @@ class _Question:
     properties: Sequence[str]
     memory: int
     seconds: float | None
+    options: Mapping[str, Any]
 
 
 def work() -> None:
@@ -178,7 +179,7 @@ def work() -> None:
         answers.flush()
 
     model = asked.kind(**asked.parameters)
-    request = Request(model, asked.name, asked.properties, asked.memory, Deadline(asked.seconds))
+    request = Request(model, asked.name, asked.properties, asked.memory, Deadline(asked.seconds), options=asked.options)
     ask(replace(request, tell=tell, finds_sizes=False), asked.engine)
 
 

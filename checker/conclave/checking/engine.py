@@ -17,7 +17,6 @@ from typing import Any, ClassVar
 from conclave.base.deadline import GaveUp, time_limit
 from conclave.base.errors import UsageError
 from conclave.checking.unknown_verdicts import nothing_known
-from conclave.compiler.feasible import demand_few_initial
 from conclave.language.formula import Formula
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.language.sizes import open_sizes
@@ -105,12 +104,6 @@ def answer_of(request: Request, name: str) -> Run:
     from conclave.checking.sizing import with_found_sizes
 
     return with_found_sizes(request, name)
-
-
-def ask_default(request: Request) -> Run:
-    """What people get who choose no engine: ``auto`` answers, but a model that is too large is refused at once."""
-    demand_few_initial(request.model)
-    return ask(request, AUTO)
 
 
 def _with_open(request: Request, name: str, run: Run) -> Run:

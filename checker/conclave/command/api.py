@@ -52,7 +52,7 @@ def check(
     """
     from conclave.base.deadline import Deadline
     from conclave.base.errors import UsageError
-    from conclave.checking.engine import ask, ask_default, options_of_engines
+    from conclave.checking.engine import AUTO, ask, options_of_engines
     from conclave.checking.simplify_counterexample import retold
     from conclave.checking.sizing import with_needed_sizes
     from conclave.language.warnings import issue
@@ -77,7 +77,7 @@ def check(
         threads,
         options or {},
     )
-    run = retold(with_needed_sizes(request, ask_default(request) if engine is _ANY_ENGINE else ask(request, engine)))
+    run = retold(with_needed_sizes(request, ask(request, AUTO if engine is _ANY_ENGINE else engine)))
     issue(run.warnings)
     return run
 

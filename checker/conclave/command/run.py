@@ -12,7 +12,7 @@ from typing import Any
 
 from conclave.base.deadline import Deadline, GaveUp, time_limit
 from conclave.base.errors import UsageError
-from conclave.checking.engine import AUTO, EXPLORER, ask, ask_default, engines
+from conclave.checking.engine import AUTO, EXPLORER, ask, engines
 from conclave.command.common import DIFFERENT, EXPECTED, add_configuration
 from conclave.command.since_last import Last, findings_of
 from conclave.command.watch import add_watch
@@ -115,7 +115,7 @@ def run(chosen: argparse.Namespace) -> int:
             live.watch,
             live.tell,
         )
-        result = ask(request, chosen.engine) if chosen.engine else ask_default(request)
+        result = ask(request, chosen.engine or AUTO)
     if any(verdict.overflow for verdict in result.verdicts):
         from conclave.checking.sizing import with_needed_sizes
 

@@ -16,7 +16,8 @@ class Effort:
     depth: the most rounds, and so the steps that every run is searched for. seconds, memory (megabytes that Z3 holds):
     what it may take; None for no limit. known_depth: the depth of the state space, where an exhaustive search has found
     it. use_lemmas: whether a proof may be an inductive invariant. rounds_only: whether
-    bounded search leaves out what it does where rounds do not decide.
+    bounded search leaves out what it does where rounds do not decide. wants_invariant: whether a proof is to be an
+    inductive invariant if possible. is_quick: whether only short proofs are looked for.
     """
 
     depth: int = 20
@@ -25,3 +26,5 @@ class Effort:
     known_depth: int | None = None
     use_lemmas: bool = True
     rounds_only: bool = False
+    wants_invariant: bool = False
+    is_quick: bool = False

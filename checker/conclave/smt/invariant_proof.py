@@ -33,17 +33,23 @@ MOST_LISTED = 300_000
 """So many states may be listed."""
 
 
-def prove_by_listing(goal: Goal, limits: Limits) -> SymbolicResult | None:
-    """What all reachable states show; None where they are too many. Raises ``GaveUp``."""
+def prove_by_listing(
+    goal: Goal, limits: Limits, levels: Levels | None = None, states: int = MOST_LISTED, depth: int = MOST_LISTED
+) -> SymbolicResult | None:
+    """What all reachable states show; None where there are more ``states``, or some beyond ``depth``.
+
+    levels: a list to go on with. Raises ``GaveUp``.
+    """
     if not can_be_listed(goal):
         return None
-    levels = Levels(goal, limits, MOST_LISTED)
+    if levels is None:
+        levels = Levels(goal, limits, MOST_LISTED)
     while not levels.is_complete:
+        if levels.is_full or len(levels) > states or levels.clean >= depth:
+            return None
         mistake = levels.advance()
         if mistake is not None:
-            return run_to(goal.encoding, mistake, levels.clean, is_shortest=True)
-        if levels.is_full:
-            return None
+            return run_to(goal.encoding, mistake, levels.clean, is_shortest=True).by("a list of the nearest states")
     parts, size = closed_set(goal.encoding, levels.batches, levels.rows)
     demand_inductive(goal, parts, limits)
     words = f"every step keeps the set of all {grouped(len(levels))} reachable states"

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 
 from conclave.language.model import State
 from conclave.language.steps import Step
@@ -26,6 +26,7 @@ class SymbolicResult:
         may do: an empty list). None where the proof is not of this form.
     listed: how many states were listed without Z3, on which the answer rests; 0 where Z3 alone gave it.
     interrupted: whether somebody stopped the engine.
+    method: which of several methods of the engine decided, in words.
     """
 
     outcome: Outcome
@@ -38,6 +39,11 @@ class SymbolicResult:
     invariant: tuple[Term, ...] | None = field(default=None, repr=False)
     listed: int = 0
     interrupted: bool = False
+    method: str = ""
+
+    def by(self, method: str) -> SymbolicResult:
+        """The same, as the answer of a method."""
+        return replace(self, method=method)
 
 
 def run_to(encoding: Encoding, mistake: Mistake, clean: int, is_shortest: bool = False) -> SymbolicResult:

@@ -25,6 +25,8 @@ T = TypeVar("T")
 
 _turns = Turns()
 _worker: ContextVar[ThreadPoolExecutor | None] = ContextVar("worker", default=None)
+_limited: ContextVar[list[Any] | None] = ContextVar("limited", default=None)
+"""Under a memory limit: the contexts that are to outlive it."""
 
 
 @contextmanager
@@ -44,7 +46,12 @@ def session() -> Iterator[None]:
 
 def new_context() -> Any:
     """A context whose answers do not depend on what was asked in others."""
-    return _freed_safely(z3.Context())
+    kept = _limited.get()
+    with memory_limit(None):  # Z3 crashes if memory ends while it makes or frees a context
+        context = _freed_safely(z3.Context())
+    if kept is not None:
+        kept.append(context)
+    return context
 
 
 @cache
@@ -61,13 +68,15 @@ def _freed_safely(context: Any) -> Any:
 @contextmanager
 def memory_limit(megabytes: int | None) -> Iterator[None]:
     """A session in which Z3 may not hold more memory than so much (None: any), whatever it does."""
-    with session():  # which makes the context first: Z3 crashes if there is too little memory for that
-        before = z3.get_param("memory_max_size")
+    with session():
+        before, contexts = z3.get_param("memory_max_size"), list[Any]()
+        token = _limited.set(contexts if megabytes else None)
         z3.set_param("memory_max_size", megabytes or 0)
         try:
             yield
         finally:
             z3.set_param("memory_max_size", before)
+            _limited.reset(token)
 
 
 def check(solver: Any, *assumptions: Any) -> Any:

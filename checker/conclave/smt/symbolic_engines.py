@@ -3,15 +3,17 @@
 from __future__ import annotations
 
 from collections.abc import Callable
+from contextlib import suppress
 from dataclasses import replace
 from functools import cached_property
 
 import z3
 
 from conclave.base.deadline import GaveUp, Interrupted, until
-from conclave.base.errors import UsageError
+from conclave.base.errors import ModelMistake, UsageError
 from conclave.compiler.system import Predicate, TransitionSystem
 from conclave.language.formula import Formula
+from conclave.language.lemmas import lemmas_for
 from conclave.language.properties import Scope
 from conclave.runs.horizon import HORIZONS
 from conclave.runs.verdict import Outcome
@@ -20,16 +22,15 @@ from conclave.smt.bmc import BoundedSearch
 from conclave.smt.effort import BOUNDED, INDUCTION, METHODS, REACHABILITY, Effort
 from conclave.smt.encoding import Encoding
 from conclave.smt.goal import Goal
-from conclave.smt.invariant_proof import prove_by_listing
 from conclave.smt.lasso_search import LassoSearch
 from conclave.smt.limits import Limits
+from conclave.smt.portfolio import Portfolio
 from conclave.smt.result import SymbolicResult
 from conclave.smt.rounds import Rounds
 from conclave.smt.solvers import memory_limit
 from conclave.smt.system_circuit import SystemCircuit
 from conclave.smt.unrolled_moments import Matches
 
-ANY_DEPTH = 10**9
 PATIENCE = 1_000_000
 """So many conflicts may a question take on whose answer it depends whether all runs end."""
 
@@ -56,6 +57,14 @@ class SymbolicEngines:
         if self._rounds is None:
             self._rounds = Rounds(SystemCircuit(self.encoding), sat.sat_solver(limits))
         return self._rounds
+
+    def lemmas(self, about: str) -> list[Predicate]:
+        """The model's lemmas for a property, but those that a single state cannot tell, such as all with ``ever``."""
+        model, found = self.system.model, []
+        for name in lemmas_for(model, about):
+            with suppress(ModelMistake):
+                found.append(self.system.compile_predicate(name, getattr(type(model), name)))
+        return found
 
     def release(self) -> None:
         """Free the solver and what it has learned, so that the next answer does not depend on this one."""
@@ -145,15 +154,12 @@ def _bounded(engines: SymbolicEngines, goal: Goal, effort: Effort, limits: Limit
     return BoundedSearch(goal, engines.rounds(limits), limits, effort).search(effort.depth)
 
 
-def _proof(engines: SymbolicEngines, goal: Goal, effort: Effort, limits: Limits) -> SymbolicResult:
-    found = prove_by_listing(goal, limits) if effort.use_lemmas else None
-    if found is None:
-        found = BoundedSearch(goal, engines.rounds(limits), limits, effort).search(ANY_DEPTH)
-    return found
+def _portfolio(engines: SymbolicEngines, goal: Goal, effort: Effort, limits: Limits) -> Portfolio:
+    return Portfolio(goal, effort, limits, engines.rounds, lambda: engines.lemmas(goal.predicate.name))
 
 
 _HOW: dict[str, Callable[[SymbolicEngines, Goal, Effort, Limits], SymbolicResult]] = {
     BOUNDED: _bounded,
-    INDUCTION: _proof,
-    REACHABILITY: _proof,
+    INDUCTION: lambda *asked: _portfolio(*asked).by_induction(),
+    REACHABILITY: lambda *asked: _portfolio(*asked).by_pdr(),
 }

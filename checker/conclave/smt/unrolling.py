@@ -11,6 +11,7 @@ from typing import Any
 import z3
 
 from conclave.base.deadline import keep_going
+from conclave.compiler.system import CellState
 from conclave.language.model import State
 from conclave.language.steps import Step
 from conclave.smt.encoding import Encoding
@@ -63,14 +64,19 @@ class Unrolling:
 
     # Reading a run.
 
+    def instances(self, model: Any) -> tuple[CellState, list[int]]:
+        """The first state of the run that a Z3 model stands for, and the instances taken."""
+        taken = [
+            next(j for j, one in enumerate(selectors) if z3.is_true(model.eval(one, model_completion=True)))
+            for selectors in self.selectors
+        ]
+        return self.frames[0].read(model), taken
+
     def run(self, model: Any) -> tuple[State, tuple[Step, ...]]:
-        """The initial state and the steps of the run that a Z3 model stands for."""
-        system = self.encoding.system
-        steps = []
-        for frame, selectors in enumerate(self.selectors):
-            chosen = next(j for j, s in enumerate(selectors) if z3.is_true(model.eval(s, model_completion=True)))
-            steps.append(self.encoding.step(chosen, self.frames[frame].read(model)))
-        return system.decode(self.frames[0].read(model)), tuple(steps)
+        """The same as a state of the model, and steps."""
+        first, taken = self.instances(model)
+        steps = (self.encoding.step(one, frame.read(model)) for one, frame in zip(taken, self.frames, strict=False))
+        return self.encoding.system.decode(first), tuple(steps)
 
 
 def add_step(

@@ -175,9 +175,9 @@ def test_the_two_may_not_contradict_each_other(
 def test_rounds_are_enough_where_there_are_too_many_initial_states(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(feasible, "MOST_INITIAL", 1)
     run = ask(Request(ChangRoberts(n=2), memory=MEMORY), "auto")
-    assert {verdict.engine for verdict in run.verdicts} == {"bmc"}
+    assert {verdict.engine for verdict in run.verdicts} <= {"bmc", "induction"}
     assert {one.property for one in run.verdicts if one.outcome is not Outcome.HOLDS} == {"no dead end"}
-    assert run.notes[-1].startswith("bmc searched alone: there are more than ten million initial states")
+    assert run.notes[-1].startswith("bmc and induction worked alone: there are more than ten million initial states")
 
 
 def test_they_find_violations_too(monkeypatch: pytest.MonkeyPatch) -> None:

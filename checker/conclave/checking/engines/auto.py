@@ -1,7 +1,8 @@
 """What people get who choose no engine: the explorer, and bounded search beside it if that takes some seconds.
 
 Where the states can be enumerated, nothing is faster than to enumerate them, and every property is decided. Where they
-are too many, a violation may still be found far from the beginning, since rounds hold many steps (``smt/rounds.py``).
+are too many, a violation may still be found far from the beginning, since rounds hold many steps (``smt/rounds.py``),
+and induction may prove a property.
 So the explorer begins, and has all cores and all memory; most questions are answered before there is a second process.
 The search ends when each property has been decided by one of the two. It never says less than the explorer alone.
 """
@@ -15,6 +16,7 @@ from conclave.base.errors import ConclaveError
 from conclave.checking.companion import LEAST_MEMORY, Companion, Found, has_room
 from conclave.checking.engine import AUTO, EXPLORER, Engine, ask, engines
 from conclave.checking.engines.explorer import ExplorerEngine
+from conclave.checking.engines.symbolic import TRY_PROOFS, BoundedSearchEngine
 from conclave.checking.unknown_verdicts import STOPPED_AT_ERROR, nothing_known
 from conclave.compiler.feasible import too_many_initial
 from conclave.language.properties import NO_MODEL_ERROR, Scope
@@ -22,10 +24,10 @@ from conclave.runs.choose import state_properties
 from conclave.runs.progress import Progress
 from conclave.runs.request import Request
 from conclave.runs.verdict import Outcome, Run, Verdict
-from conclave.smt.effort import BOUNDED
+from conclave.smt.effort import BOUNDED, INDUCTION
 
 SECONDS = 60.0
-"""The time for bounded search where there is nothing to explore, unless the user says how much there is."""
+"""The time for the solvers where there is nothing to explore, unless the user says how much there is."""
 ENDED = "the search ended when all that was asked was decided; add --exhaustive to search on"
 SHARE = 4
 """Bounded search may take one part in so many of the memory, as long as the explorer does not need it."""
@@ -44,16 +46,24 @@ class AutoEngine(Engine):
             return explorer.answer(request)
         problem = too_many_initial(request.model)
         if problem:
-            return _by_rounds_alone(request, problem)
+            return _by_solvers_alone(request, problem)
         if request.threads == 1 or request.memory < SHARE * LEAST_MEMORY or not has_room():
             return explorer.answer(request)
         return SideBySide(request).answer(explorer)
 
 
-def _by_rounds_alone(request: Request, problem: str) -> Run:
-    left = request.deadline.left
-    run = ask(replace(request, deadline=Deadline(SECONDS if left is None else left)), BOUNDED)
-    return replace(run, notes=(*run.notes, f"{BOUNDED} searched alone: {problem}"))
+def _with_proofs(request: Request) -> Request:
+    return replace(request, options={TRY_PROOFS.name: True})
+
+
+def _by_solvers_alone(request: Request, problem: str) -> Run:
+    if request.deadline.seconds is None:
+        BoundedSearchEngine().prepare(request)  # refuses at once what would take minutes to compile
+        request = replace(request, deadline=Deadline(SECONDS))
+    run = ask(_with_proofs(request), BOUNDED)
+    if all(one.outcome is not Outcome.UNKNOWN for one in run.verdicts):
+        problem, _, _remedy = problem.partition("; ")
+    return replace(run, notes=(*run.notes, f"{BOUNDED} and {INDUCTION} worked alone: {problem}"))
 
 
 class SideBySide:
@@ -67,7 +77,7 @@ class SideBySide:
         self._found: dict[str, Found] = {}
         self._deep: dict[str, Verdict | None] = {}
         self._memory = request.memory // SHARE
-        self._companion = Companion(request, BOUNDED, self._memory, self._hear)
+        self._companion = Companion(_with_proofs(request), BOUNDED, self._memory, self._hear)
 
     def answer(self, explorer: Engine) -> Run:
         """What the two have found out."""
@@ -131,7 +141,7 @@ class SideBySide:
         deep = {one.property: one for one in map(_about_errors, self._verdicts())}
         missed = [one.property for one in deep.values() if _is_missed(run, one)]
         for name in [*(clash.property for clash in contradictions(run, [*deep.values()])), *missed]:
-            raise ConclaveError(f"{EXPLORER} and {BOUNDED} contradict each other about {name}")
+            raise ConclaveError(f"{EXPLORER} and {deep[name].engine} contradict each other about {name}")
         decided = [one.property for one in run.verdicts if one.outcome is Outcome.UNKNOWN and one.property in deep]
         if not decided:
             return run
@@ -145,8 +155,12 @@ class SideBySide:
             else one
             for one in run.verdicts
         )
-        note = f"{' and '.join(decided)}: decided by {BOUNDED}, which searched beside the explorer"
-        return replace(run, verdicts=tuple(verdicts), notes=(*run.notes, note))
+        notes = (
+            f"{' and '.join(name for name in decided if deep[name].engine == engine)}: "
+            f"decided by {engine}, which searched beside the explorer"
+            for engine in dict.fromkeys(deep[name].engine for name in decided)
+        )
+        return replace(run, verdicts=tuple(verdicts), notes=(*run.notes, *notes))
 
 
 def _about_errors(verdict: Verdict) -> Verdict:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import time
-from collections.abc import Iterator, Mapping
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from contextlib import ExitStack, suppress
 from dataclasses import dataclass, replace
 from functools import lru_cache, partial
@@ -26,6 +26,7 @@ from conclave.smt.effort import BOUNDED, INDUCTION, REACHABILITY, Effort
 
 if TYPE_CHECKING:
     from conclave.checking.growing_counters import GrowingCounters
+    from conclave.compiler.system import TransitionSystem
     from conclave.language.formula import Formula
     from conclave.language.model import Model
     from conclave.smt.result import SymbolicResult
@@ -34,12 +35,14 @@ if TYPE_CHECKING:
 DEPTH = Option(
     "depth",
     20,
-    "with bmc, the maximum number of rounds; they hold every run of as many steps (default: 20)",
+    "with bmc, the maximum number of rounds, which hold every run of as many steps; the largest k of k-induction "
+    "(default: 20)",
     "K",
     int,
     0,
 )
-NO_LEMMAS = Option("no_lemmas", False, "prove without an invariant, by the end of all runs")
+NO_LEMMAS = Option("no_lemmas", False, "prove by plain k-induction, or by the end of all runs")
+TRY_PROOFS = Option("try_proofs", False, "with bmc: also try --engine induction, briefly at first, as auto does")
 CERTIFICATE = Option[Path | None](
     "certificate",
     None,
@@ -58,6 +61,11 @@ class Asked:
     method: str
     engines: SymbolicEngines
     growing: GrowingCounters | None
+
+    @property
+    def system(self) -> TransitionSystem:
+        """The system that is searched first."""
+        return (self.engines if self.growing is None else self.growing.engines).system
 
 
 FIRST_DEPTHS = (3, 6)
@@ -83,22 +91,32 @@ class SymbolicEngine(Engine):
         with session(), ExitStack() as solvers:
             return self._answer(request, solvers)
 
+    def prepare(self, request: Request) -> Asked:
+        """Compile the model. Raises ``UsageError`` if that would take too long, and ``GaveUp``."""
+        states = _states_of(request)
+        with until(request.deadline), feasible(request.model, states, request.deadline):
+            growing = _growing(request.model, states) if self.name == BOUNDED else None
+            engines = _engines_for(request.model, states)
+            asked = Asked(request.model, states, self.name, engines, growing)
+            _ = asked.system
+        return asked
+
+    def stages(self, request: Request, full: Effort) -> list[tuple[str, Effort]]:
+        """The methods that all unknown properties go through, one after the other, and with which effort."""
+        return [(self.name, full)]
+
     def _answer(self, request: Request, solvers: ExitStack) -> Run:
-        chosen, certificate = request.chosen, request.option(CERTIFICATE)
-        states = (NO_MODEL_ERROR, *chosen.states) if chosen.errors else chosen.states
+        chosen, certificate, states = request.chosen, request.option(CERTIFICATE), _states_of(request)
         if certificate is not None and (len(states) != 1 or chosen.temporal):
             names = ", ".join(one.name for one in states)
             raise UsageError(f"--certificate is about one property: name it with --property, one of: {names}")
         try:
-            with until(request.deadline), feasible(request.model, states, request.deadline):
-                growing = _growing(request.model, states) if self.name == BOUNDED else None
-                engines = _engines_for(request.model, states)
-                system = engines.system if growing is None else growing.engines.system
+            together = self.prepare(request)
         except GaveUp as problem:
             return not_compiled(request, self.name, problem)
+        engines, growing, system = together.engines, together.growing, together.system
         for used in (engines, *([] if growing is None else [growing.engines])):
             solvers.callback(used.release)
-        together = Asked(request.model, states, self.name, engines, growing)
         formulas = {one: claim for one, claim in chosen.temporal if self.decides(claim)}
         left_out = {**chosen.left_out, **left_out_of(states, system)}
         every: list[Property | TemporalProperty] = [*states, *formulas]
@@ -106,10 +124,14 @@ class SymbolicEngine(Engine):
         judge = Judge(self.name, scope_in_words(request.model))
         verdicts = {name: judge.says(one, Outcome.UNKNOWN, "interrupted") for name, one in asked.items()}
         notes: list[str] = []
-        for name, effort in _turns(request, self.name, verdicts):
+        stages = self.stages(request, _full_effort(request))
+        for name, method, effort in _turns(request, stages, verdicts, {one.name for one in states}):
             one = asked[name]
             if isinstance(one, Property):
-                verdict, found = state_verdict(together, states.index(one), effort)
+                by = replace(together, method=method, growing=growing if method == BOUNDED else None)
+                verdict, found = state_verdict(by, states.index(one), effort)
+                if method != self.name and verdict.outcome is Outcome.UNKNOWN and not found.interrupted:
+                    continue  # what is told is how far the engine's own method came
             else:
                 verdict, found = lasso_verdict(together, one, formulas[one], effort)
             if found.interrupted and request.deadline.left == 0:
@@ -134,30 +156,36 @@ class SymbolicEngine(Engine):
         )
 
 
-def _turns(request: Request, method: str, verdicts: Mapping[str, Verdict]) -> Iterator[tuple[str, Effort]]:
-    """Which property is asked next, and how much may be taken for it, as long as there are unknown ones.
+def _states_of(request: Request) -> tuple[Property, ...]:
+    chosen = request.chosen
+    return (NO_MODEL_ERROR, *chosen.states) if chosen.errors else chosen.states
 
-    Bounded search goes to a small depth for all of them first, so that none has to wait for what is hard about others.
-    """
+
+def _full_effort(request: Request) -> Effort:
     known, depth = request.known_depth, request.option(DEPTH)
-    depth = depth if known is None else max(known, depth)
-    stages = [one for one in FIRST_DEPTHS if method == BOUNDED and one < depth and request.option(CERTIFICATE) is None]
-    for stage in (*stages, depth):
-        waiting = [name for name, one in verdicts.items() if one.outcome is Outcome.UNKNOWN]
-        later = len(waiting) * sum(one > stage for one in (*stages, depth))
+    return Effort(
+        depth if known is None else max(known, depth),
+        memory=request.memory >> 20,
+        known_depth=known,
+        use_lemmas=not request.option(NO_LEMMAS),
+        wants_invariant=request.option(CERTIFICATE) is not None,
+    )
+
+
+def _turns(
+    request: Request, stages: Sequence[tuple[str, Effort]], verdicts: Mapping[str, Verdict], of_states: Collection[str]
+) -> Iterator[tuple[str, str, Effort]]:
+    """Which property is asked next, of which method and with which effort, as long as there are unknown ones.
+
+    The time that is left is shared with the later stages of bounded search; other methods get what these leave.
+    """
+    for number, (method, effort) in enumerate(stages, 1):
+        unknown = (name for name, one in verdicts.items() if one.outcome is Outcome.UNKNOWN)
+        waiting = [name for name in unknown if method == BOUNDED or name in of_states]
+        later = len(waiting) * sum(other == BOUNDED for other, _ in stages[number:])
         for k, name in enumerate(waiting):
             left = request.deadline.left
-            yield (
-                name,
-                Effort(
-                    stage,
-                    None if left is None else left / (len(waiting) - k + later),
-                    request.memory >> 20,
-                    known,
-                    not request.option(NO_LEMMAS),
-                    rounds_only=stage < depth,
-                ),
-            )
+            yield name, method, replace(effort, seconds=None if left is None else left / (len(waiting) - k + later))
 
 
 @lru_cache(maxsize=1)
@@ -203,6 +231,8 @@ def state_verdict(asked: Asked, k: int, effort: Effort) -> tuple[Verdict, Symbol
     started, model, one, method = time.perf_counter(), asked.model, asked.states[k], asked.method
     found, horizon = _checked(asked, k, effort)
     how = f"by Z3 and a list of {grouped(found.listed)} states" if found.listed else "by Z3"
+    if found.method and not found.listed and found.outcome is not Outcome.UNKNOWN:
+        how = f"by {found.method}"
     judge = Judge(method, f"{scope_in_words(model)}, {how}", found.is_shortest, horizon)
     says_nothing = found.outcome is Outcome.HOLDS and asked.engines.system.predicates[k].is_always_true
     vacuous = one.lacking.what if says_nothing and one.lacking is not None else None
@@ -284,20 +314,30 @@ class BoundedSearchEngine(SymbolicEngine):
 
     name = BOUNDED
     does = "bounded model checking: all runs of up to --depth rounds of steps, with Z3 or CaDiCaL"
+    options = (*SymbolicEngine.options, TRY_PROOFS)
+
+    def stages(self, request: Request, full: Effort) -> list[tuple[str, Effort]]:
+        """A small depth for all properties first, so that none has to wait for what is hard about others."""
+        first = [one for one in FIRST_DEPTHS if one < full.depth and not full.wants_invariant]
+        stages = [*((BOUNDED, replace(full, depth=one, rounds_only=True)) for one in first), (BOUNDED, full)]
+        if request.option(TRY_PROOFS):
+            stages.insert(1, (INDUCTION, replace(full, is_quick=True)))
+            stages.append((INDUCTION, full))
+        return stages
 
 
 class ReachabilityEngine(SymbolicEngine):
-    """The set of all reachable states as an inductive invariant, or where they are too many, all runs in rounds."""
+    """Property-directed reachability; other methods take turns with it (``smt/portfolio.py``)."""
 
     name = REACHABILITY
-    does = "an inductive invariant, the set of all reachable states, which Z3 proves; or a violation"
+    does = "property-directed reachability (IC3/PDR) by Z3's Spacer: an inductive invariant, or a violation"
     proves = True
 
 
 class InductionEngine(SymbolicEngine):
-    """The same as ``pdr``; without the invariant, as bounded search of any depth."""
+    """k-induction; other methods take turns with it (``smt/portfolio.py``)."""
 
     name = INDUCTION
-    does = "the same as pdr"
+    does = "k-induction with Z3, helped by the model's lemmas; k is at most --depth"
     options = (*SymbolicEngine.options, NO_LEMMAS)
     proves = True

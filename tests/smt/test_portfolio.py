@@ -1,0 +1,128 @@
+"""k-induction and Spacer, each by itself against breadth-first search, and what their verdicts are called."""
+
+from __future__ import annotations
+
+import random
+from collections import Counter
+
+import pytest
+
+from conclave import Anything, Bool, Map, Model, Optional, Param, Range, Var, check, invariant, lemma, rule, when
+from conclave.base.errors import ModelMistake
+from conclave.compiler.compile import compile_model
+from conclave.runs.replay import replay
+from conclave.runs.verdict import Outcome
+from conclave.smt.certificate import Origin, certificate
+from conclave.smt.certificate_check import verify
+from conclave.smt.induction import Induction
+from conclave.smt.limits import Limits
+from conclave.smt.obligations import demand_inductive
+from conclave.smt.spacer import Spacer
+from conclave.smt.symbolic_engines import SymbolicEngines
+from tests.random_cases import cases
+from tests.random_models import model_of
+from tests.smt.breadth_first import explore, verdict
+from tests.smt.test_random_models import questions
+
+
+def small_systems(seeds):
+    for seed in seeds:
+        made = model_of(seed, 1)
+        try:
+            system = compile_model(made.model(), made.predicates)
+            if system.initial_is_enumerable and system.labels <= 40:
+                yield seed, system, explore(system, 200)
+        except (ModelMistake, ValueError):
+            continue
+
+
+def test_each_method_alone_agrees_with_breadth_first_search():
+    """The other questions about a model are offered as lemmas, and most of them are false."""
+    seen = Counter()
+    for seed, system, reached in small_systems(range(cases(24))):
+        engines, asked = SymbolicEngines(system), questions(system, reached, random.Random(seed))
+        for predicate, scope in asked:
+            outcome, length = verdict(system, reached, predicate, scope)
+            goal = engines.goal(predicate, scope)
+            spacer = Spacer(goal, Limits())
+            proof = spacer.prove(200_000)
+            assert not (spacer.is_refuted if outcome is Outcome.HOLDS else proof), seed
+            if proof is not None and proof.invariant and seen["certificates"] < cases(2):
+                text = certificate(goal, proof.invariant, Origin("model", (), "property"))
+                assert verify(text, goal, Limits()).accepted, seed
+                seen["certificates"] += 1
+            found = Induction(goal, Limits(), [one for one, _ in asked]).prove(4, 1000)
+            if found is None:
+                continue
+            assert (found.outcome is Outcome.HOLDS) == (outcome is Outcome.HOLDS), seed
+            seen[found.outcome is Outcome.HOLDS] += 1
+            if found.invariant is not None:
+                demand_inductive(goal, found.invariant, Limits())
+            if found.outcome is outcome is Outcome.VIOLATED:
+                assert len(replay(system.model, found.initial, found.steps)) == length, seed
+    assert seen[True] and seen[False] and seen["certificates"]
+
+
+class Lock(Model):
+    """Far too many states to list."""
+
+    n = Param(6)
+    Node = Range(n)
+    holder = Var(Optional(Node))
+    inside = Map(Node, Bool)
+    count = Map(Node, Range(1000))
+
+    @rule(i=Node)
+    def enter(self, i):
+        when(self.holder is None and self.count[i] < 999)
+        self.holder = i
+        self.inside[i] = True
+        self.count[i] += 1
+
+    @rule(i=Node)
+    def leave(self, i):
+        when(self.inside[i])
+        self.holder = None
+        self.inside[i] = False
+
+    @invariant
+    def one(self):
+        return sum(self.inside[i] for i in self.Node) <= 1
+
+
+class ExplainedLock(Lock):
+    @lemma
+    def holder_is_inside(self):
+        return all(self.inside[i] == (self.holder == i) for i in self.Node)
+
+    @lemma
+    def nobody_enters(self):
+        return self.holder is None
+
+
+class WideLock(Lock):
+    count = Map(Lock.Node, Range(1000), initial=Anything)
+
+
+@pytest.mark.parametrize(
+    ("model", "engine", "method"),
+    [
+        (Lock, "induction", "by k-induction with k=2"),
+        (ExplainedLock, "induction", "by k-induction with k=1 and 1 lemma of the model"),
+        (Lock, "pdr", "by PDR (Z3's Spacer)"),
+        (WideLock, "auto", "by k-induction with k=2"),
+    ],
+)
+def test_the_verdict_names_the_method(model, engine, method):
+    found = check(model, properties="one", engine=engine).verdict("one")
+    assert found.outcome is Outcome.HOLDS
+    assert found.scope.endswith(method)
+
+
+def test_no_engine_is_auto():
+    assert check(WideLock, properties="one").verdict("one").scope.endswith("by k-induction with k=2")
+
+
+def test_a_certificate_gets_an_invariant_where_k_is_greater_than_one(tmp_path):
+    run = check(Lock, properties="one", engine="induction", options={"certificate": tmp_path / "one.smt2"})
+    assert run.verdict("one").certificate is not None
