@@ -6,7 +6,7 @@ import ast
 from collections.abc import Iterator, Sequence
 
 from conclave.checking.empty_invariants import empty_invariants
-from conclave.compiler.source import source_of
+from conclave.frontend.source import source_of
 from conclave.language.crashes import Crashes
 from conclave.language.election import Election
 from conclave.language.marks import mark_of

@@ -8,7 +8,7 @@ from types import FunctionType
 from typing import Any
 
 from conclave.base.errors import ModelFault
-from conclave.compiler.source import FunctionSource, source_of
+from conclave.frontend.source import FunctionSource, source_of
 from conclave.runs.interpreter import Interpreter
 from conclave.search.exploration import Exploration
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 import ast
 
 from conclave.base.errors import ModelMistake
-from conclave.compiler.source import body_of, place_of
+from conclave.frontend.source import body_of, place_of
 from conclave.language.domains import Domain, is_unbounded
 from conclave.language.model import Model
 

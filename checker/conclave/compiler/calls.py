@@ -10,7 +10,6 @@ from typing import TYPE_CHECKING, Any
 from conclave.base.errors import ModelMistake
 from conclave.compiler import networks, operations, reductions, subscripts
 from conclave.compiler.expr import Expr
-from conclave.compiler.source import is_foreign, source_of
 from conclave.compiler.symbolic_values import (
     Method,
     NetworkReference,
@@ -20,6 +19,7 @@ from conclave.compiler.symbolic_values import (
     scalar_index,
     truth,
 )
+from conclave.frontend.source import is_foreign, source_of
 from conclave.language import types
 from conclave.language.domains import Record
 from conclave.language.model import Model

@@ -12,9 +12,9 @@ from typing import Any
 
 from conclave.base.errors import ModelMistake
 from conclave.compiler.names import functions_used, names_refused
-from conclave.compiler.source import body_of, expression_at, place_of, source_of
 from conclave.compiler.subset import constructs_refused
 from conclave.compiler.system import TransitionSystem
+from conclave.frontend.source import body_of, expression_at, place_of, source_of
 from conclave.language.crashes import Crashes
 from conclave.language.model import Action, Model
 from conclave.language.rules import when, within

@@ -18,7 +18,6 @@ from conclave.compiler import attributes, bits, calls, comparison, counters, set
 from conclave.compiler.context import Context
 from conclave.compiler.conversion import Bound, Conversion, choose, convert
 from conclave.compiler.expr import Expr
-from conclave.compiler.source import FunctionSource
 from conclave.compiler.symbolic_values import (
     Clash,
     Display,
@@ -34,6 +33,7 @@ from conclave.compiler.symbolic_values import (
     truth,
     unwrap,
 )
+from conclave.frontend.source import FunctionSource
 from conclave.language import types
 from conclave.language.domains import Domain
 from conclave.language.model import Model, nearest

@@ -13,7 +13,6 @@ from conclave.compiler.conversion import Conversion, choose
 from conclave.compiler.evaluate import Evaluator, Frame, Loop, Ways
 from conclave.compiler.expr import Expr, TooLarge
 from conclave.compiler.iteration import elements
-from conclave.compiler.source import FunctionSource, source_of
 from conclave.compiler.subset import constructs_refused
 from conclave.compiler.symbolic_values import (
     Clash,
@@ -26,6 +25,7 @@ from conclave.compiler.symbolic_values import (
     Value,
     describe,
 )
+from conclave.frontend.source import FunctionSource, source_of
 from conclave.language import types
 from conclave.language.model import nearest
 

@@ -12,7 +12,7 @@ from types import FunctionType
 from typing import Any
 
 from conclave.base.errors import ModelMistake
-from conclave.compiler.source import FunctionSource, is_foreign
+from conclave.frontend.source import FunctionSource, is_foreign
 from conclave.language.domains import Domain
 from conclave.language.model import Model, nearest
 

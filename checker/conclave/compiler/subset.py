@@ -6,7 +6,7 @@ import ast
 from collections.abc import Iterator
 
 from conclave.base.errors import ModelMistake
-from conclave.compiler.source import FunctionSource
+from conclave.frontend.source import FunctionSource
 
 _GENERATORS = ("any", "all", "sum", "min", "max", "set", "frozenset")
 

@@ -13,7 +13,6 @@ from typing import Any
 import z3
 
 from conclave.base.errors import ModelMistake, Position
-from conclave.compiler.source import source_of
 from conclave.every_n.translation import queues
 from conclave.every_n.translation.changes import Access, Round, Write, value_after
 from conclave.every_n.translation.copies import Total, nothing, number_of_all, number_of_copies, once_more
@@ -39,6 +38,7 @@ from conclave.every_n.translation.signature import (
 )
 from conclave.every_n.translation.timing import run_down, timers_run
 from conclave.every_n.translation.vocabulary import Variable
+from conclave.frontend.source import source_of
 from conclave.language import domains
 from conclave.language.counters import Counter
 from conclave.language.domains import Domain

@@ -10,10 +10,10 @@ from typing import Any, NoReturn
 import z3
 
 from conclave.base.errors import ModelMistake
-from conclave.compiler.source import FunctionSource
 from conclave.every_n.translation.changes import Keys
 from conclave.every_n.translation.records import AnyKind
 from conclave.every_n.translation.signature import Kind, Leaf, Term, as_term
+from conclave.frontend.source import FunctionSource
 
 REMEDY = "only small numbers of nodes can be checked here: leave out --engine every-n, and give n=3"
 

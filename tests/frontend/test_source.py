@@ -16,7 +16,7 @@ import pytest
 from conclave import Model, Range, Var, rule
 from conclave.base.errors import ModelMistake
 from conclave.compiler.compile import compile_model
-from conclave.compiler.source import body_of, is_foreign, source_of
+from conclave.frontend.source import body_of, is_foreign, source_of
 
 PAIR = (lambda x: x + 1, lambda x: x + 2)
 ALIKE = [lambda x: x, lambda x: x]

@@ -5,7 +5,7 @@ from __future__ import annotations
 import ast
 import builtins
 import linecache
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import cached_property, lru_cache
 from inspect import iscoroutinefunction
@@ -17,6 +17,35 @@ from conclave.language.domains import Domain
 from conclave.language.source_places import LIBRARIES, SHIPPED, is_tool
 
 _LEFT_OUT = ("annotation", "ctx", "op")
+
+
+@dataclass(eq=False)
+class Origin:
+    """A piece of the author's Python."""
+
+    syntax: ast.AST
+    file: str
+
+    @cached_property
+    def position(self) -> Position:
+        """Where it stands."""
+        return place_of(self.syntax, self.file)
+
+    @cached_property
+    def text(self) -> str:
+        """What it says; of a statement with a block, the first line."""
+        return ast.unparse(self.syntax).strip().partition("\n")[0]
+
+    def as_read(self, parameters: Mapping[str, str]) -> str:
+        """An expression as a reader wants it: ``ballot[i] < 3`` for ``self.ballot[i] < self.ballots``."""
+
+        class Plain(ast.NodeTransformer):
+            def visit_Attribute(self, part: ast.Attribute) -> ast.expr:
+                if not isinstance(part.value, ast.Name) or part.value.id != "self":
+                    return ast.Attribute(self.visit(part.value), part.attr, part.ctx)
+                return ast.Name(parameters.get(part.attr, part.attr))
+
+        return ast.unparse(Plain().visit(ast.parse(self.text, mode="eval").body))
 
 
 @dataclass(frozen=True, eq=False)

@@ -1,0 +1,296 @@
+"""The functions of Python and of the language that a model may call, each lowered with its arguments bound."""
+
+from __future__ import annotations
+
+import collections
+import copy
+import dataclasses
+import functools
+import inspect
+import itertools
+import math
+import operator
+import sys
+from collections.abc import Callable
+from typing import Any, cast
+
+from conclave.base.errors import ModelMistake
+from conclave.frontend import core
+from conclave.frontend.core import Builtin, Call, Constant, Expression, Generator, Local, Reduce, tested
+from conclave.language.rules import when, within
+
+BUILTINS = {
+    "when": "condition",
+    "within": "condition",
+    "len": "collection",
+    "abs": "number",
+    "int": "number",
+    "range": "start, stop, step",
+    "isinstance": "value, classes",
+    "is_sequence": "value",  # whether a sequence pattern may match it
+    "iter": "collection",
+    "enumerate": "collection, start",
+    "reversed": "collection",
+    "zip": "collections, strict",
+    "product": "collections, repeat",
+    "combinations": "collection, length",
+    "permutations": "collection, length or None",
+    "pairwise": "collection",
+    "fold": "function, collection, tuple of the initial value if there is one",
+    "copy": "value",
+    "deepcopy": "value",
+    "replace": "record, dict of fields",
+    "counter": "collection",
+    "defaultdict": "value of a missing key as a function",
+    "text": "tuple of the values in it",  # a string that is only good for printing
+    "print": "tuple of the values that are printed",  # prints nothing
+}
+"""The names of ``core.Builtin``, with their arguments."""
+
+_COMPUTED = (pow, round, float, str, repr, bin, ord, chr)
+_LEVELS = ("debug", "info", "warning", "error", "exception", "critical", "log")
+_OPERATORS: dict[Any, core.Operator] = {
+    operator.add: "+",
+    operator.sub: "-",
+    operator.mul: "*",
+    operator.and_: "&",
+    operator.or_: "|",
+    operator.xor: "^",
+}
+
+
+def is_computed(function: Any) -> bool:
+    """Whether a function makes a number or a string of others, so that Python can compute it for all arguments."""
+    is_math = inspect.isbuiltin(function) and function.__module__ == "math"
+    return is_math or any(function is one for one in _COMPUTED)
+
+
+def is_logging(function: Any) -> bool:
+    """Whether a function writes a line to a log."""
+    logging = sys.modules.get("logging")  # whoever logs has imported it
+    if logging is None or getattr(function, "__name__", None) not in _LEVELS:
+        return False
+    is_method = isinstance(getattr(function, "__self__", None), logging.Logger | logging.LoggerAdapter)
+    return is_method or function is getattr(logging, function.__name__)
+
+
+def lowered_call(function: Any, call: Call, scope: core.Function) -> Expression | None:
+    """A call of ``function`` in the core language; None if the library does not have that function."""
+    forms = _Forms(call, scope)
+    if function is print or is_logging(function):
+        return forms.builtin("print", forms.tuple_of(*call.arguments, *(value for _, value in call.keywords)))
+    if not (inspect.isroutine(function) or isinstance(function, type)) or function not in _FORMS:
+        return None
+    form, named = _FORMS[function], dict(call.keywords)
+    try:
+        _signature(form).bind(forms, *call.arguments, **named)
+    except TypeError as problem:
+        return forms.refuse(f"{call.callee.text}(...): {problem}", "give it the arguments that it takes in Python")
+    spread = any(isinstance(one, core.Spread) for one in call.arguments)
+    if spread and not form.__code__.co_flags & inspect.CO_VARARGS:
+        return forms.refuse(f"* in a call of {call.callee.text}", "write the arguments one by one")
+    return form(forms, *call.arguments, **named)
+
+
+_signature = functools.cache(inspect.signature)
+
+
+class _Forms:
+    """What calls become. Each method has the signature of its function in Python."""
+
+    def __init__(self, call: Call, scope: core.Function) -> None:
+        self.call, self.at, self.scope = call, call.at, scope
+
+    def refuse(self, problem: str, remedy: str) -> Expression:
+        return core.Refused(self.at, ModelMistake(problem, remedy, self.at.position))
+
+    def builtin(self, name: str, *arguments: Expression | int | None) -> Expression:
+        given = (one if isinstance(one, Expression) else Constant(self.at, one) for one in arguments)
+        return Builtin(self.at, name, tuple(given))
+
+    def tuple_of(self, *items: Expression) -> Expression:
+        return core.Display(self.at, "tuple", items)
+
+    def function(self, result: Callable[..., Expression], count: int = 1) -> Expression:
+        """A function of so many parameters."""
+        names = tuple(f"%{k}" for k in range(count))
+        body = (core.Return(self.at, result(*(Local(self.at, name) for name in names))),)
+        source = self.scope.source
+        made = core.Function(self.at, "<lambda>", names, count, 0, None, frozenset(), frozenset(names), body, source)
+        return core.Lambda(self.at, made, ())
+
+    def key(self, key: Expression | None) -> Expression | None:
+        return None if isinstance(key, Constant) and key.value is None else key
+
+    def each(self, over: Expression, element: Callable[[Local], Expression]) -> Generator:
+        one = Local(self.at, "%each")
+        return Generator(self.at, (core.Clause(self.at, one, over, ()),), element(one))
+
+    def sum(self, over: Expression, /, start: Expression | None = None) -> Expression:
+        return Reduce(self.at, "sum", over, default=start)
+
+    def extreme(
+        self, kind: core.Reduction, values: tuple[Expression, ...], key: Expression | None, default: Expression | None
+    ) -> Expression:
+        is_collection = len(values) == 1 and not isinstance(values[0], core.Spread)
+        if not values or (default is not None and not is_collection):
+            problem = f"{self.at.text}: {kind} takes values, or one collection and default="
+            return self.refuse(problem, f"write {kind}(a, b), or {kind}(values, default=0)")
+        return Reduce(self.at, kind, values[0] if is_collection else self.tuple_of(*values), self.key(key), default)
+
+    def min(self, *values: Expression, key: Expression | None = None, default: Expression | None = None) -> Expression:
+        return self.extreme("min", values, key, default)
+
+    def max(self, *values: Expression, key: Expression | None = None, default: Expression | None = None) -> Expression:
+        return self.extreme("max", values, key, default)
+
+    def next(self, over: Expression, default: Expression | None = None, /) -> Expression:
+        return Reduce(self.at, "next", over, default=default)
+
+    def sorted(
+        self, over: Expression, /, *, key: Expression | None = None, reverse: Expression | None = None
+    ) -> Expression:
+        return Reduce(self.at, "sorted", over, self.key(key), reverse=reverse and tested(reverse))
+
+    def dict(self, over: Expression | None = None, /, **named: Expression) -> Expression:
+        if over is not None and not named:
+            return Reduce(self.at, "dict", over)
+        first = () if over is None else (core.Spread(self.at, Reduce(self.at, "dict", over)),)
+        pairs = (self.tuple_of(Constant(self.at, name), value) for name, value in named.items())
+        return core.Display(self.at, "dict", (*first, *pairs))
+
+    def fromkeys(self, keys: Expression, value: Expression | None = None, /) -> Expression:
+        pairs = self.each(keys, lambda key: self.tuple_of(key, Local(self.at, "%value")))
+        return core.Let(self.at, "%value", value or Constant(self.at, None), Reduce(self.at, "dict", pairs))
+
+    def range(self, first: Expression, stop: Expression | None = None, step: Expression | None = None, /) -> Expression:
+        return self.builtin("range", 0, first, 1) if stop is None else self.builtin("range", first, stop, step or 1)
+
+    def enumerate(self, iterable: Expression, start: Expression | None = None) -> Expression:
+        return self.builtin("enumerate", iterable, start or 0)
+
+    def zip(self, *iterables: Expression, strict: Expression | None = None) -> Expression:
+        return self.builtin("zip", self.tuple_of(*iterables), tested(strict) if strict else False)
+
+    def product(self, *iterables: Expression, repeat: Expression | None = None) -> Expression:
+        return self.builtin("product", self.tuple_of(*iterables), repeat or 1)
+
+    def flattened(self, iterables: Expression, /) -> Expression:
+        outer, inner = Local(self.at, "%outer"), Local(self.at, "%inner")
+        clauses = core.Clause(self.at, outer, iterables, ()), core.Clause(self.at, inner, outer, ())
+        return Generator(self.at, clauses, inner)
+
+    def map(self, function: Expression, over: Expression, /) -> Expression:
+        return self.each(over, lambda one: Call(self.at, function, (one,), ()))
+
+    def filter(self, function: Expression, over: Expression, /) -> Expression:
+        one = Local(self.at, "%each")
+        asked = one if self.key(function) is None else Call(self.at, function, (one,), ())
+        return Generator(self.at, (core.Clause(self.at, one, over, (tested(asked),)),), one)
+
+    def fold(self, function: Expression, over: Expression, initial: Expression | None = None, /) -> Expression:
+        return self.builtin("fold", function, over, self.tuple_of(*([initial] if initial else [])))
+
+    def prod(self, over: Expression, /, *, start: Expression | None = None) -> Expression:
+        return self.fold(
+            self.function(lambda a, b: core.Binary(self.at, "*", a, b), 2), over, start or Constant(self.at, 1)
+        )
+
+    def divmod(self, a: Expression, b: Expression, /) -> Expression:
+        both = self.function(
+            lambda x, y: self.tuple_of(core.Binary(self.at, "//", x, y), core.Binary(self.at, "%", x, y)), 2
+        )
+        return Call(self.at, both, (a, b), ())
+
+    def getter(self, keys: tuple[Expression, ...], part: Callable[[Expression, Any], Expression]) -> Expression:
+        known = [key.value for key in keys if isinstance(key, Constant)]
+        if not known or len(known) < len(keys):
+            return self.refuse(f"{self.call.callee.text} of something that is not written out", "write a lambda")
+        if len(known) == 1:
+            return self.function(lambda one: part(one, known[0]))
+        return self.function(lambda one: self.tuple_of(*(part(one, key) for key in known)))
+
+    def itemgetter(self, *keys: Expression) -> Expression:
+        return self.getter(keys, lambda one, key: core.Index(self.at, one, Constant(self.at, key)))
+
+    def attrgetter(self, *names: Expression) -> Expression:
+        return self.getter(names, lambda one, name: core.Attribute(self.at, one, str(name)))
+
+    def replace(self, record: Expression, /, **fields: Expression) -> Expression:
+        return self.builtin("replace", record, self.dict(**fields))
+
+    def defaultdict(self, factory: Expression, /) -> Expression:
+        return self.builtin("defaultdict", factory)
+
+
+def _plain(name: str) -> Callable[..., Expression]:
+    return lambda forms, value, /: forms.builtin(name, value)
+
+
+def _guard(name: str) -> Callable[..., Expression]:
+    return lambda forms, condition: forms.builtin(name, tested(condition))
+
+
+def _quantifier(kind: core.Reduction) -> Callable[..., Expression]:
+    return lambda forms, over, /: Reduce(forms.at, kind, over)
+
+
+def _collector(kind: core.Reduction) -> Callable[..., Expression]:
+    def form(forms: _Forms, over: Expression | None = None, /) -> Expression:
+        if over is None and kind != "frozenset":
+            return core.Display(forms.at, cast(core.Collection, kind), ())
+        return Reduce(forms.at, kind, over or forms.tuple_of())
+
+    return form
+
+
+def _operator(symbol: core.Operator) -> Callable[..., Expression]:
+    return lambda forms, a, b, /: core.Binary(forms.at, symbol, a, b)
+
+
+_FORMS: dict[Any, Callable[..., Expression]] = {
+    when: _guard("when"),
+    within: _guard("within"),
+    any: _quantifier("any"),
+    all: _quantifier("all"),
+    sum: _Forms.sum,
+    min: _Forms.min,
+    max: _Forms.max,
+    next: _Forms.next,
+    sorted: _Forms.sorted,
+    tuple: _collector("tuple"),
+    list: _collector("list"),
+    set: _collector("set"),
+    frozenset: _collector("frozenset"),
+    dict: _Forms.dict,
+    dict.fromkeys: _Forms.fromkeys,
+    len: _plain("len"),
+    abs: _plain("abs"),
+    int: lambda forms, value=0, /: forms.builtin("int", value),
+    bool: lambda forms, value=None, /: Constant(forms.at, False) if value is None else tested(value),
+    range: _Forms.range,
+    isinstance: lambda forms, value, classes, /: forms.builtin("isinstance", value, classes),
+    iter: _plain("iter"),
+    enumerate: _Forms.enumerate,
+    reversed: _plain("reversed"),
+    zip: _Forms.zip,
+    map: _Forms.map,
+    filter: _Forms.filter,
+    divmod: _Forms.divmod,
+    itertools.product: _Forms.product,
+    itertools.combinations: lambda forms, iterable, r: forms.builtin("combinations", iterable, r),
+    itertools.permutations: lambda forms, iterable, r=None: forms.builtin("permutations", iterable, r),
+    itertools.pairwise: _plain("pairwise"),
+    itertools.chain: lambda forms, *iterables: forms.flattened(forms.tuple_of(*iterables)),
+    itertools.chain.from_iterable: _Forms.flattened,
+    functools.reduce: _Forms.fold,
+    math.prod: _Forms.prod,
+    operator.itemgetter: _Forms.itemgetter,
+    operator.attrgetter: _Forms.attrgetter,
+    copy.copy: _plain("copy"),
+    copy.deepcopy: _plain("deepcopy"),
+    dataclasses.replace: _Forms.replace,
+    collections.Counter: lambda forms, over=None, /: forms.builtin("counter", over or forms.tuple_of()),
+    collections.defaultdict: _Forms.defaultdict,
+    **{function: _operator(symbol) for function, symbol in _OPERATORS.items()},
+}

@@ -1,0 +1,459 @@
+"""From Python's syntax to the core language. What the language does not have becomes a ``Refused`` node."""
+
+from __future__ import annotations
+
+import ast
+import inspect
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import contextmanager
+from functools import lru_cache
+from itertools import count
+from typing import Any
+
+from conclave.base.errors import ModelMistake
+from conclave.frontend import core
+from conclave.frontend.core import Block, Constant, Expression, Local, Statement, Target, tested
+from conclave.frontend.library import is_computed, lowered_call
+from conclave.frontend.patterns import Patterns
+from conclave.frontend.source import FunctionSource, Origin, source_of
+
+_ATOMIC = "a rule is one atomic step: make two rules of it"
+_TRY = "try", "test the condition with if before; a mistake in a model should stop the check"
+_IMPORT = "an import", "import at the top of the file"
+_YIELD = "yield", "append to a list, and return the list"
+
+REFUSED: dict[type[ast.AST], tuple[str, str]] = {
+    ast.Try: _TRY,
+    ast.TryStar: _TRY,
+    ast.With: ("with", "a rule is atomic and has no resources: keep the body alone"),
+    ast.Await: ("await", _ATOMIC),
+    ast.AsyncFunctionDef: ("async", _ATOMIC),
+    ast.Yield: _YIELD,
+    ast.YieldFrom: _YIELD,
+    ast.Global: ("global", "keep state in variables of the model"),
+    ast.Nonlocal: ("nonlocal", "return the new value, and assign it where the function is called"),
+    ast.Import: _IMPORT,
+    ast.ImportFrom: _IMPORT,
+    ast.ClassDef: ("a class inside a function", "define it at the top of the file"),
+}
+"""Syntax that the language does not have: what it is called, and what to write in its place."""
+
+_OPERATORS: dict[type[ast.operator], core.Operator] = {
+    ast.Add: "+",
+    ast.Sub: "-",
+    ast.Mult: "*",
+    ast.Div: "/",
+    ast.FloorDiv: "//",
+    ast.Mod: "%",
+    ast.Pow: "**",
+    ast.BitAnd: "&",
+    ast.BitOr: "|",
+    ast.BitXor: "^",
+    ast.LShift: "<<",
+    ast.RShift: ">>",
+}
+_RELATIONS: dict[type[ast.cmpop], core.Relation] = {
+    ast.Eq: "==",
+    ast.NotEq: "==",
+    ast.Lt: "<",
+    ast.LtE: "<=",
+    ast.Gt: ">",
+    ast.GtE: ">=",
+    ast.In: "in",
+    ast.NotIn: "in",
+    ast.Is: "is",
+    ast.IsNot: "is",
+}
+_UNKNOWN = object()
+
+
+@lru_cache(maxsize=4096)
+def lower(function: Callable[..., Any]) -> core.Function:
+    """A Python function in the core language; raises ``ModelMistake`` where it has no source."""
+    source = source_of(function)
+    return _Lowering(source).function(source.tree)
+
+
+class _Lowering:
+    """Lowers one function and those inside of it. A method ``_Name`` lowers the syntax of that name."""
+
+    scope: core.Function
+
+    def __init__(self, source: FunctionSource) -> None:
+        self.source = source
+        self.scopes: list[frozenset[str]] = []
+        """The names that the functions and generators around bind, the outermost first."""
+        self.numbers = count()
+
+    def at(self, node: ast.AST) -> Origin:
+        return Origin(node, self.source.file)
+
+    def refuse(self, node: ast.AST, what: str, remedy: str) -> core.Refused:
+        return self.mistake(node, f"{what} is not part of the language of models", remedy)
+
+    def mistake(self, node: ast.AST, problem: str, remedy: str) -> core.Refused:
+        at = self.at(node)
+        return core.Refused(at, ModelMistake(problem, remedy, at.position))
+
+    def unknown(self, node: ast.AST) -> core.Refused:
+        return self.refuse(node, *REFUSED.get(type(node), (type(node).__name__, "see docs/language.md")))
+
+    def temporary(self, node: ast.AST) -> Local:
+        return Local(self.at(node), f"%t{next(self.numbers)}")
+
+    @contextmanager
+    def binding(self, names: frozenset[str]) -> Iterator[None]:
+        self.scopes.append(names)
+        yield
+        self.scopes.pop()
+
+    def known(self, node: Expression) -> Any:
+        """The Python object that a name outside of the function stands for, with or without dots."""
+        if isinstance(node, core.Attribute):
+            base = self.known(node.base)
+            is_fixed = inspect.ismodule(base) or isinstance(base, type) or type(base).__module__ == "logging"
+            return getattr(base, node.name, _UNKNOWN) if is_fixed else _UNKNOWN
+        try:
+            return self.source.outer(node.name) if isinstance(node, core.Outer) else _UNKNOWN
+        except KeyError:
+            return _UNKNOWN
+
+    # Functions.
+
+    def function(self, tree: ast.FunctionDef | ast.Lambda) -> core.Function:
+        given, is_inner = tree.args, bool(self.scopes)
+        plain = [one.arg for one in (*given.posonlyargs, *given.args)]
+        names = (*plain, *(one.arg for one in given.kwonlyargs))
+        rest = given.vararg.arg if given.vararg else None
+        body = tree.body if isinstance(tree, ast.FunctionDef) else [ast.copy_location(ast.Return(tree.body), tree.body)]
+        local = frozenset((*names, *([rest] if rest else []), *_bound(body)))
+        name, optional = getattr(tree, "name", "<lambda>"), frozenset(_defaults(given))
+        unnamed = len(given.posonlyargs)
+        made = core.Function(self.at(tree), name, names, len(plain), unnamed, rest, optional, local, (), self.source)
+        if not is_inner:
+            self.scope = made
+        with self.binding(local):
+            made.body = self.block(body)
+        if given.kwarg:
+            refused = self.refuse(tree, f"**{given.kwarg.arg}", "name each parameter, with a default if it is optional")
+            made.body = (core.Evaluate(made.at, refused), *made.body)
+        if not is_inner and any(
+            isinstance(one, core.Fail) and "NotImplementedError" in one.text for one in made.body[:1]
+        ):
+            made.body = self.left_to_the_model(made)
+        return made
+
+    def left_to_the_model(self, made: core.Function) -> Block:
+        """The body of a function that does nothing but raise ``NotImplementedError``."""
+        problem = f"{made.name} is not written yet: {self.source.function.__qualname__} leaves it to the model"
+        remedy = f"write def {made.name}({', '.join(made.parameters)}): ... in the model"
+        return (core.Evaluate(made.at, self.mistake(self.source.tree, problem, remedy)),)
+
+    def _Lambda(self, node: ast.FunctionDef | ast.Lambda) -> Expression:
+        defaults = tuple((name, self.expression(value)) for name, value in _defaults(node.args).items())
+        return core.Lambda(self.at(node), self.function(node), defaults)
+
+    # Statements.
+
+    def block(self, body: Sequence[ast.stmt]) -> Block:
+        found: list[Statement] = []
+        for node in body:
+            method = getattr(self, f"_{type(node).__name__}", None)
+            found.extend(self.dropped(self.unknown(node)) if method is None else method(node))
+        return tuple(found)
+
+    def dropped(self, value: Expression) -> Block:
+        return (core.Evaluate(value.at, value),)
+
+    def _Pass(self, node: ast.Pass) -> Block:
+        return ()
+
+    def _Expr(self, node: ast.Expr) -> Block:
+        if isinstance(node.value, ast.Constant):
+            return ()
+        value = self.expression(node.value)
+        if isinstance(value, core.Refused) or _may_act(node.value):
+            return self.dropped(value)
+        problem = f"{ast.unparse(node)} computes a value and drops it"
+        return self.dropped(self.mistake(node, problem, "assign it, or disable the step with when(...)"))
+
+    def _FunctionDef(self, node: ast.FunctionDef) -> Block:
+        value = self._Lambda(node)
+        if node.decorator_list:
+            value = self.refuse(node, "a decorator on an inner function", "remove the decorator")
+        return (core.Assign(value.at, value, Local(value.at, node.name)),)
+
+    def _Assign(self, node: ast.Assign) -> Block:
+        at, value = self.at(node), self.expression(node.value)
+        if len(node.targets) == 1:
+            return (core.Assign(at, value, self.target(node.targets[0])),)
+        held = self.temporary(node.value)
+        return core.Assign(at, value, held), *(core.Assign(at, held, self.target(one)) for one in node.targets)
+
+    def _AnnAssign(self, node: ast.AnnAssign) -> Block:
+        if node.value is None:
+            return ()
+        return (core.Assign(self.at(node), self.expression(node.value), self.target(node.target)),)
+
+    def _AugAssign(self, node: ast.AugAssign) -> Block:
+        if type(node.op) not in _OPERATORS:
+            return self.dropped(self.matrices(node))
+        operator = _OPERATORS[type(node.op)]
+        return (core.Update(self.at(node), self.target(node.target), operator, self.expression(node.value)),)
+
+    def _Delete(self, node: ast.Delete) -> Block:
+        targets = [self.expression(one) for one in node.targets]
+        parts = [core.Delete(one.at, one) for one in targets if isinstance(one, core.Index | core.Slice)]
+        if len(parts) == len(targets):
+            return tuple(parts)
+        what = "del of something other than an element"
+        return self.dropped(self.refuse(node, what, "assign another value, or use discard or clear"))
+
+    def _If(self, node: ast.If) -> Block:
+        return (core.If(self.at(node), self.condition(node.test), self.block(node.body), self.block(node.orelse)),)
+
+    def _For(self, node: ast.For) -> Block:
+        over, target = self.expression(node.iter), self.target(node.target)
+        return (core.For(self.at(node), over, target, self.block(node.body), self.block(node.orelse)),)
+
+    def _While(self, node: ast.While) -> Block:
+        return (core.While(self.at(node), self.condition(node.test), self.block(node.body), self.block(node.orelse)),)
+
+    def _Match(self, node: ast.Match) -> Block:
+        subject, patterns = self.temporary(node.subject), Patterns(self.at, self.expression, self.known, self.refuse)
+        rest: Block = ()
+        for case in reversed(node.cases):
+            guards = [self.condition(case.guard)] if case.guard else []
+            matches, body = patterns.condition(case.pattern, subject, *guards), self.block(case.body)
+            rest = (
+                body if isinstance(matches, Constant) and matches.value else (core.If(matches.at, matches, body, rest),)
+            )
+        return core.Assign(self.at(node), self.expression(node.subject), subject), *rest
+
+    def _Break(self, node: ast.Break) -> Block:
+        return (core.Break(self.at(node)),)
+
+    def _Continue(self, node: ast.Continue) -> Block:
+        return (core.Continue(self.at(node)),)
+
+    def _Return(self, node: ast.Return) -> Block:
+        at = self.at(node)
+        return (core.Return(at, Constant(at, None) if node.value is None else self.expression(node.value)),)
+
+    def _Raise(self, node: ast.Raise) -> Block:
+        raised = node.exc.func if isinstance(node.exc, ast.Call) else node.exc
+        return (core.Fail(self.at(node), f"{ast.unparse(raised) if raised else 'an exception'} is raised"),)
+
+    def _Assert(self, node: ast.Assert) -> Block:
+        """Its words are for people: Python makes them where it fails, and back ends never look at them."""
+        if not __debug__:
+            remedy = "run Python without -O, and without PYTHONOPTIMIZE"
+            return self.dropped(self.refuse(node, "assert under python -O, which skips it,", remedy))
+        words = core.walk(self.expression(node.msg)) if node.msg else ()
+        if any(isinstance(one, core.Call) and not is_computed(self.known(one.callee)) for one in words):
+            remedy = 'name values only: assert self.x < 3, f"x is {self.x}"'
+            return self.dropped(self.refuse(node, "a call of a method in the words of an assertion", remedy))
+        if isinstance(node.test, ast.Constant) and not node.test.value:
+            return (core.Fail(self.at(node), "an assertion fails"),)
+        return (core.Assert(self.at(node), self.condition(node.test)),)
+
+    def target(self, node: ast.expr) -> Target:
+        if isinstance(node, ast.Tuple | ast.List):
+            star = next((k for k, one in enumerate(node.elts) if isinstance(one, ast.Starred)), None)
+            parts = (self.target(one.value if isinstance(one, ast.Starred) else one) for one in node.elts)
+            return core.Unpack(self.at(node), tuple(parts), star)
+        found = self.expression(node)
+        if isinstance(found, core.Attribute) and isinstance(found.base, core.Super):
+            return self.refuse(node, "an assignment through super()", f"write self.{found.name}")
+        assert isinstance(found, Local | core.Attribute | core.Index | core.Slice | core.Refused)
+        return found
+
+    # Expressions.
+
+    def expression(self, node: ast.expr) -> Expression:
+        method = getattr(self, f"_{type(node).__name__}", self.unknown)
+        found: Expression = method(node)
+        return found
+
+    def condition(self, node: ast.expr) -> Expression:
+        return tested(self.expression(node))
+
+    def _Constant(self, node: ast.Constant) -> Expression:
+        if isinstance(node.value, complex | bytes):
+            return self.refuse(node, repr(node.value), "use whole numbers or strings")
+        return Constant(self.at(node), node.value)
+
+    def _Name(self, node: ast.Name) -> Expression:
+        is_local = any(node.id in names for names in self.scopes)
+        return Local(self.at(node), node.id) if is_local else core.Outer(self.at(node), node.id)
+
+    def _Attribute(self, node: ast.Attribute) -> Expression:
+        if node.attr.startswith("__") and not node.attr.endswith("__"):
+            what = f"{node.attr}, a name that Python changes in each class,"
+            return self.refuse(node, what, f"write one underscore: {node.attr[1:]}")
+        return core.Attribute(self.at(node), self.expression(node.value), node.attr)
+
+    def _Subscript(self, node: ast.Subscript) -> Expression:
+        at, base, inside = self.at(node), self.expression(node.value), node.slice
+        if not isinstance(inside, ast.Slice):
+            return core.Index(at, base, self.expression(inside))
+        ends = inside.lower, inside.upper, inside.step
+        lower, upper, step = (self.expression(one) if one else None for one in ends)
+        return core.Slice(at, base, lower, upper, step)
+
+    def _Starred(self, node: ast.Starred) -> Expression:
+        return core.Spread(self.at(node), self.expression(node.value))
+
+    def _Tuple(self, node: ast.Tuple) -> Expression:
+        return core.Display(self.at(node), "tuple", tuple(map(self.expression, node.elts)))
+
+    def _List(self, node: ast.List) -> Expression:
+        return core.Display(self.at(node), "list", tuple(map(self.expression, node.elts)))
+
+    def _Set(self, node: ast.Set) -> Expression:
+        return core.Display(self.at(node), "set", tuple(map(self.expression, node.elts)))
+
+    def _Dict(self, node: ast.Dict) -> Expression:
+        items = (
+            core.Spread(self.at(value), self.expression(value)) if key is None else self.pair(key, value)
+            for key, value in zip(node.keys, node.values, strict=True)
+        )
+        return core.Display(self.at(node), "dict", tuple(items))
+
+    def pair(self, key: ast.expr, value: ast.expr) -> Expression:
+        return core.Display(self.at(key), "tuple", (self.expression(key), self.expression(value)))
+
+    def _JoinedStr(self, node: ast.JoinedStr) -> Expression:
+        at = self.at(node)
+        values = (self.expression(one.value) for one in node.values if isinstance(one, ast.FormattedValue))
+        return core.Builtin(at, "text", (core.Display(at, "tuple", tuple(values)),))
+
+    def _UnaryOp(self, node: ast.UnaryOp) -> Expression:
+        if isinstance(node.op, ast.Not):
+            return core.Not(self.at(node), self.condition(node.operand))
+        operand = self.expression(node.operand)
+        if isinstance(node.op, ast.USub):
+            return core.Unary(self.at(node), "-", operand)
+        return core.Unary(self.at(node), "+" if isinstance(node.op, ast.UAdd) else "~", operand)
+
+    def _BinOp(self, node: ast.BinOp) -> Expression:
+        if type(node.op) not in _OPERATORS:
+            return self.matrices(node)
+        left, right = self.expression(node.left), self.expression(node.right)
+        return core.Binary(self.at(node), _OPERATORS[type(node.op)], left, right)
+
+    def matrices(self, node: ast.AST) -> Expression:
+        return self.refuse(node, "the operator @", "write the sum of the products: sum(a * b for a, b in zip(x, y))")
+
+    def _BoolOp(self, node: ast.BoolOp) -> Expression:
+        operands = tuple(map(self.expression, node.values))
+        return core.Junction(
+            self.at(node), isinstance(node.op, ast.And), operands, all(map(core.is_condition, operands))
+        )
+
+    def _IfExp(self, node: ast.IfExp) -> Expression:
+        then, otherwise = self.expression(node.body), self.expression(node.orelse)
+        return core.Conditional(self.at(node), self.condition(node.test), then, otherwise)
+
+    def _NamedExpr(self, node: ast.NamedExpr) -> Expression:
+        at = self.at(node)
+        return core.Let(at, node.target.id, self.expression(node.value), Local(at, node.target.id))
+
+    def _Compare(self, node: ast.Compare) -> Expression:
+        """In ``a < b < c``, b is evaluated once, and c only if ``a < b``."""
+        at, left = self.at(node), self.expression(node.left)
+        parts: list[Expression] = []
+        for k, (op, syntax) in enumerate(zip(node.ops, node.comparators, strict=True), start=1):
+            right = again = self.expression(syntax)
+            if k < len(node.ops) and not isinstance(right, Constant):
+                again = self.temporary(syntax)
+                right = core.Let(again.at, again.name, right, again)
+            related = core.Compare(at, _RELATIONS[type(op)], left, right)
+            parts.append(core.Not(at, related) if isinstance(op, ast.NotEq | ast.NotIn | ast.IsNot) else related)
+            left = again
+        return parts[0] if len(parts) == 1 else core.Junction(at, True, tuple(parts), True)
+
+    def generator(self, node: ast.AST, loops: list[ast.comprehension], element: Callable[[], Expression]) -> Expression:
+        first = self.expression(loops[0].iter)
+        clauses = []
+        with self.binding(frozenset(_bound([one.target for one in loops]))):
+            for one in loops:
+                over = first if one is loops[0] else self.expression(one.iter)
+                clauses.append(
+                    core.Clause(self.at(one), self.target(one.target), over, tuple(map(self.condition, one.ifs)))
+                )
+            return core.Generator(self.at(node), tuple(clauses), element())
+
+    def _GeneratorExp(self, node: ast.GeneratorExp | ast.ListComp | ast.SetComp) -> Expression:
+        return self.generator(node, node.generators, lambda: self.expression(node.elt))
+
+    def _ListComp(self, node: ast.ListComp) -> Expression:
+        return core.Reduce(self.at(node), "list", self._GeneratorExp(node))
+
+    def _SetComp(self, node: ast.SetComp) -> Expression:
+        return core.Reduce(self.at(node), "set", self._GeneratorExp(node))
+
+    def _DictComp(self, node: ast.DictComp) -> Expression:
+        pairs = self.generator(node, node.generators, lambda: self.pair(node.key, node.value))
+        return core.Reduce(self.at(node), "dict", pairs)
+
+    def _Call(self, node: ast.Call) -> Expression:
+        callee = self.expression(node.func)
+        function = self.known(callee)
+        if function is super:
+            return self.parent(node)
+        if any(one.arg is None for one in node.keywords):
+            return self.refuse(node, "** in a call", "write the arguments one by one")
+        keywords = tuple((str(one.arg), self.expression(one.value)) for one in node.keywords)
+        call = core.Call(self.at(node), callee, tuple(map(self.expression, node.args)), keywords)
+        return call if function is _UNKNOWN else lowered_call(function, call, self.scope) or call
+
+    def parent(self, node: ast.Call) -> Expression:
+        """``super()``."""
+        if node.args:
+            return self.mistake(node, "super with arguments", "write super(), or call a method of another name")
+        if len(self.scopes) > 1:
+            what = "super() inside a generator or an inner function, where Python does not know the model,"
+            return self.refuse(node, what, "call it in a method of its own")
+        if self.source.written_in is None or not self.source.parameters:
+            return self.mistake(node, "super() outside of a method of the model", "call the method by its name")
+        return core.Super(self.at(node), Local(self.at(node), self.source.parameters[0]), self.source.written_in)
+
+
+def _defaults(given: ast.arguments) -> dict[str, ast.expr]:
+    """The defaults of parameters, in the order in which Python evaluates them."""
+    plain = [*given.posonlyargs, *given.args]
+    pairs = zip(
+        [*plain[len(plain) - len(given.defaults) :], *given.kwonlyargs],
+        [*given.defaults, *given.kw_defaults],
+        strict=True,
+    )
+    return {parameter.arg: value for parameter, value in pairs if value is not None}
+
+
+def _bound(roots: Sequence[ast.AST]) -> Iterator[str]:
+    """The names that some syntax binds in its own scope."""
+    waiting = list(roots)
+    for node in waiting:  # which grows meanwhile
+        if isinstance(node, ast.Name):
+            if not isinstance(node.ctx, ast.Load):
+                yield node.id
+        elif isinstance(node, ast.FunctionDef | ast.AsyncFunctionDef | ast.ClassDef):
+            yield node.name
+        elif isinstance(node, ast.alias):
+            yield node.asname or node.name.partition(".")[0]
+        elif isinstance(node, ast.comprehension):
+            waiting += [node.iter, *node.ifs]
+        elif not isinstance(node, ast.Lambda | ast.Constant):
+            if isinstance(node, ast.MatchAs | ast.MatchStar) and node.name is not None:
+                yield node.name
+            waiting.extend(ast.iter_child_nodes(node))
+
+
+def _may_act(node: ast.expr) -> bool:
+    """Whether an expression may be written for its effect: a call, or ``ready and self.go()`` and the like."""
+    if isinstance(node, ast.BoolOp):
+        return _may_act(node.values[-1])
+    if isinstance(node, ast.IfExp):
+        return _may_act(node.body) or _may_act(node.orelse)
+    return _may_act(node.elt) if isinstance(node, ast.ListComp) else isinstance(node, ast.Call | ast.NamedExpr)

@@ -1,0 +1,91 @@
+"""The patterns of ``match``, lowered to conditions that assign the names which they capture."""
+
+from __future__ import annotations
+
+import ast
+from collections.abc import Callable
+from dataclasses import dataclass
+from typing import Any
+
+from conclave.frontend import core
+from conclave.frontend.core import Builtin, Compare, Constant, Expression
+from conclave.frontend.source import Origin
+
+_Parts = tuple[list[Expression], list[Expression]]
+"""The tests of a pattern, and its captures: Python assigns these only when all tests have passed."""
+
+
+@dataclass
+class Patterns:
+    """Lowers patterns with the help of whoever lowers their function. known: the Python object that a name is."""
+
+    at: Callable[[ast.AST], Origin]
+    expression: Callable[[ast.expr], Expression]
+    known: Callable[[Expression], Any]
+    refuse: Callable[[ast.AST, str, str], core.Refused]
+
+    def condition(self, pattern: ast.pattern, subject: Expression, *guards: Expression) -> Expression:
+        """Whether the subject matches, and the guards hold then."""
+        tests, captures = self._parts(pattern, subject)
+        parts, at = (*tests, *captures, *guards), self.at(pattern)
+        if len(parts) < 2:
+            return parts[0] if parts else Constant(at, True)
+        return core.Junction(at, True, parts, True)
+
+    def _parts(self, pattern: ast.pattern, subject: Expression) -> _Parts:
+        at = self.at(pattern)
+        match pattern:
+            case ast.MatchValue(value):
+                return [Compare(at, "==", subject, self.expression(value))], []
+            case ast.MatchSingleton(value):
+                return [Compare(at, "is", subject, Constant(at, value))], []
+            case ast.MatchAs(inner, name):
+                tests, captures = ([], []) if inner is None else self._parts(inner, subject)
+                return tests, captures + _capture(at, name, subject)
+            case ast.MatchStar(name):
+                return [], _capture(at, name, core.Reduce(at, "list", subject))
+            case ast.MatchOr(choices):
+                return [core.Junction(at, False, tuple(self.condition(one, subject) for one in choices), True)], []
+            case ast.MatchSequence(items):
+                return self._sequence(at, items, subject)
+            case ast.MatchClass():
+                return self._instance(pattern, subject)
+        return [self.refuse(pattern, "a pattern for a dict", "use if with the keys: if key in table")], []
+
+    def _all(self, first: list[Expression], parts: list[tuple[ast.pattern, Expression]]) -> _Parts:
+        found = [self._parts(pattern, subject) for pattern, subject in parts]
+        return first + [one for tests, _ in found for one in tests], [one for _, names in found for one in names]
+
+    def _sequence(self, at: Origin, items: list[ast.pattern], subject: Expression) -> _Parts:
+        count = len(items)
+        star = next((k for k, item in enumerate(items) if isinstance(item, ast.MatchStar)), count)
+        length = Builtin(at, "len", (subject,))
+        fits = Compare(at, "==" if star == count else ">=", length, Constant(at, count - (star < count)))
+
+        def part(k: int) -> Expression:
+            if k != star:
+                return core.Index(at, subject, Constant(at, k if k < star else k - count))
+            return core.Slice(at, subject, Constant(at, k), Constant(at, k + 1 - count or None), None)
+
+        is_sequence = core.Truth(at, Builtin(at, "is_sequence", (subject,)))
+        return self._all([is_sequence, fits], [(item, part(k)) for k, item in enumerate(items)])
+
+    def _instance(self, pattern: ast.MatchClass, subject: Expression) -> _Parts:
+        at, named = self.at(pattern), self.expression(pattern.cls)
+        cls = self.known(named)
+        if not isinstance(cls, type):
+            remedy = "declare a dataclass at the top of the file, or match a field: match message.kind"
+            return [self.refuse(pattern, f"a pattern for {named.text}, which is no class,", remedy)], []
+        is_one = core.Truth(at, Builtin(at, "isinstance", (subject, named)))
+        if cls in (bool, int, str) and len(pattern.patterns) == 1:
+            return self._all([is_one], [(pattern.patterns[0], subject)])
+        names = getattr(cls, "__match_args__", ())[: len(pattern.patterns)]
+        if len(names) < len(pattern.patterns):
+            what = f"a pattern with more fields than {cls.__name__} has"
+            return [self.refuse(pattern, what, f"name the fields: {cls.__name__}(field=...)")], []
+        fields = zip([*pattern.patterns, *pattern.kwd_patterns], [*names, *pattern.kwd_attrs], strict=True)
+        return self._all([is_one], [(inner, core.Attribute(at, subject, name)) for inner, name in fields])
+
+
+def _capture(at: Origin, name: str | None, value: Expression) -> list[Expression]:
+    return [] if name is None else [core.Let(at, name, value, Constant(at, True))]
