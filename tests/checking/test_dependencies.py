@@ -4,13 +4,15 @@ from __future__ import annotations
 
 import os
 import py_compile
+import sys
 from pathlib import Path
 
 import pytest
 
 from conclave.checking import dependencies
-from conclave.checking.dependencies import checker_files, is_as_loaded, sources_of
+from conclave.checking.dependencies import checker_files, dependencies_of, is_as_loaded
 from conclave.checking.find_model import find_model
+from conclave.checking.sibling_modules import forget_neighbors
 
 MODEL = """\
 from conclave import Model, Range, Var, rule
@@ -32,8 +34,8 @@ def files_of(folder: Path, imports: str, **others: str) -> set[str] | None:
     for name, text in others.items():
         (folder / f"{name}.py").write_text(text)
     (folder / "model.py").write_text(MODEL.format(imports=imports))
-    found = sources_of(find_model(f"{folder}/model.py"))
-    return None if found is None else {path.name for path in found}
+    found = dependencies_of(find_model(f"{folder}/model.py"))
+    return {path.name for path in found.files} if found.are_all else None
 
 
 def test_the_model_and_all_that_it_imports(tmp_path: Path) -> None:
@@ -48,10 +50,25 @@ def test_a_variant_of_a_shipped_model(tmp_path: Path) -> None:
 
 
 def test_a_package_with_all_that_it_runs(tmp_path: Path) -> None:
-    texts = {"__init__": "", "sizes": "SIZE = 3\n"}
-    for k, imports in enumerate(("from .sizes import SIZE", "from . import sizes", "import p{}.sizes")):
+    texts = {"__init__": "__all__ = ['sizes']", "sizes": "SIZE = 3\n"}
+    for k, imports in enumerate(
+        ("from .sizes import SIZE", "from . import sizes", "import p{}.sizes", "from . import *")
+    ):
         folder = tmp_path / f"p{k}"
         assert files_of(folder, imports.format(k), **texts) == {"model.py", "__init__.py", "sizes.py"}
+
+
+def test_a_module_of_the_user_with_the_name_of_one_of_python(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.delitem(sys.modules, "textwrap")
+    assert files_of(tmp_path / "a", "import textwrap", textwrap="") == {"model.py", "textwrap.py"}
+    forget_neighbors(tmp_path / "a")
+
+
+def test_a_module_that_stands_elsewhere(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    (tmp_path / "src").mkdir()
+    (tmp_path / "src" / "far_sizes.py").write_text("SIZE = 3\n")
+    monkeypatch.syspath_prepend(tmp_path / "src")
+    assert files_of(tmp_path / "models", "from far_sizes import SIZE") == {"model.py", "far_sizes.py"}
 
 
 @pytest.mark.parametrize(
@@ -70,7 +87,7 @@ def test_what_may_ask_the_world_outside_is_not_told_by_files(tmp_path: Path, imp
 
 
 def test_a_shipped_model_is_one_file_and_the_claims_are_of_the_checker() -> None:
-    (ring,) = sources_of(find_model("ring")) or ()
+    (ring,) = dependencies_of(find_model("ring")).files
     assert ring.name == "ring.py"
     names = {"/".join(path.parts[-2:]) for path in checker_files()}
     assert {"specs/election.py", "language/model.py", "base/cache.py", "search/search.py"} <= names

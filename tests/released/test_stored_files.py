@@ -6,15 +6,18 @@ Each folder has the commands that made it in ``make.sh``. When a format changes,
 from __future__ import annotations
 
 import json
+import os
 import shutil
 import subprocess
 import sys
+import time
 from pathlib import Path
 
 import pytest
 
-from conclave.command.common import EXPECTED, MISTAKE
+from conclave.command.common import DIFFERENT, EXPECTED, MISTAKE
 from conclave.command.main import main
+from conclave.search import adoption
 
 HERE = Path(__file__).parent
 CERTIFICATES = sorted(str(path.relative_to(HERE)) for path in HERE.glob("*/*.smt2"))
@@ -53,21 +56,50 @@ def test_a_certificate_is_accepted(certificate: str) -> None:
     assert done.returncode == EXPECTED, done.stdout + done.stderr
 
 
-@pytest.mark.parametrize(
-    ("kind", "parameters", "states"),
-    [("memory", ["n=4", "crashes=2"], 198_661), ("disk", ["n=3", "crashes=2", "restarts=2"], 10_078)],
-)
-def test_a_checkpoint_is_resumed_or_refused(
-    kind: str, parameters: list[str], states: int, kept: Path, capsys: pytest.CaptureFixture[str]
-) -> None:
+CHECKPOINTS = {
+    "memory": (["crashes=2", "n=4"], 198_661),
+    "disk": (["restarts=2", "n=3", "crashes=2"], 10_078),
+}
+"""The parameters, in another order than they were typed in, and the states that the releases count."""
+
+
+def resume(kind: str) -> int:
     words = ["--property", "uniqueness", "--exhaustive", "--checkpoint", kind, "--json"]
-    status = main(["run", "./greeting.py", *parameters, *words])
-    out, error = capsys.readouterr()
-    if status == MISTAKE:
-        assert "give another directory, or remove this one to begin anew" in error
-        assert "another version of Conclave" in error or "Conclave, has changed since" in error
-        assert (kept / kind / "manifest.json").exists()
-    else:
-        found = json.loads(out)
-        assert (found["states"], found["complete"]) == (states, True)
-        assert 0 < found["resumed_at"] < states
+    return main(["run", "./greeting.py", *CHECKPOINTS[kind][0], *words])
+
+
+def as_if_large_and_begun(seconds: float, folder: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    """Give a checkpoint the times of a search that began so many seconds from now."""
+    monkeypatch.setattr(adoption, "FEW", 0)
+    files = [*folder.glob("*-lock"), *sorted(folder.glob("*-states")), folder / "manifest.json"]
+    for k, path in enumerate(files):
+        os.utime(path, (time.time() + seconds + k,) * 2)
+
+
+@pytest.mark.parametrize("kind", CHECKPOINTS)
+@pytest.mark.parametrize("is_large", [False, True])
+def test_a_checkpoint_is_resumed(
+    kind: str, is_large: bool, kept: Path, capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch
+) -> None:
+    """A large one without searching again: so this fails if states are laid out in another way than they were."""
+    if is_large:
+        as_if_large_and_begun(10, kept / kind, monkeypatch)
+    assert resume(kind) == (EXPECTED if kind == "memory" else DIFFERENT)  # a restart makes two leaders
+    found, states = json.loads(capsys.readouterr().out), CHECKPOINTS[kind][1]
+    assert (found["states"], found["complete"]) == (states, True)
+    assert 0 < found["resumed_at"] < states
+    assert ("taken over" if is_large else "confirmed by a search") in " ".join(found["notes"])
+
+
+@pytest.mark.parametrize("kind", CHECKPOINTS)
+@pytest.mark.parametrize("begun", [-1000, 10])
+def test_a_checkpoint_of_a_changed_model_is_refused(
+    kind: str, begun: int, kept: Path, capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch
+) -> None:
+    """Also if the times of the files do not tell."""
+    model = kept / "greeting.py"
+    model.write_text(model.read_text().replace("if j != i:", "if j > i:"))
+    as_if_large_and_begun(begun, kept / kind, monkeypatch)
+    assert resume(kind) == MISTAKE
+    assert "give another directory, or remove this one to begin anew" in capsys.readouterr().err
+    assert (kept / kind / "manifest.json").exists()

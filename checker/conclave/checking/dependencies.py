@@ -1,27 +1,33 @@
-"""What an answer depends on: the text of a model and of all that it imports, and that of the checker.
+"""What an answer depends on: the text of a model and of all that it has loaded, and that of the checker.
 
-Whether two checks ask the same is told by this text rather than by what it is compiled to. Then nothing has to be
-compiled to know that nothing has changed, and nothing is forgotten that an answer may depend on: constants, helpers,
-documentation that reports show, lines that they name. The price is that a change of layout is a change.
+The result cache, ``conclave diff --since`` and checkpoints all ask here. They go by this text rather than by what it is
+compiled to. Then nothing has to be compiled to know that nothing has changed, and nothing is forgotten that an answer
+may depend on: constants, helpers, documentation that reports show, lines that they name.
 
-Text does not tell what a model reads from outside, such as variables of the environment, files or the time. So nothing
-is said of a model that may do so: one that imports more than ``_PURE``, its neighbors and Conclave, or names ``_OPEN``.
+Text does not tell what a model reads from outside, such as variables of the environment, data files or the time. So the
+files are not all for a model that may do so: one that imports a library other than ``_PURE``, or names ``_OPEN``.
 """
 
 from __future__ import annotations
 
 import ast
+import hashlib
+import math
 import sys
 import time
 from collections.abc import Iterator
+from dataclasses import dataclass
 from functools import cache
 from importlib.util import cache_from_source, resolve_name
 from itertools import accumulate
 from pathlib import Path
 from types import ModuleType
 
-from conclave.checking.sibling_modules import neighbor
+from conclave.checking.corrections import corrections_of
+from conclave.checking.sibling_modules import is_of_a_user, neighbor
 from conclave.language.model import Model
+from conclave.language.source_places import SHIPPED
+from conclave.search.persistence import Source
 
 _STARTED = time.time_ns()
 """Before any model was loaded."""
@@ -46,55 +52,99 @@ def checker_files() -> tuple[Path, ...]:
     return tuple(sorted(files - {*_PACKAGE.glob("models/*.py")}))
 
 
-def sources_of(model: type[Model]) -> tuple[Path, ...] | None:
-    """The files that a model is made of; None where they may not be all that it depends on."""
-    start = sys.modules[model.__module__]
+@dataclass(frozen=True)
+class Dependencies:
+    """files: those that a model is made of. are_all: whether it can depend on nothing else."""
+
+    files: tuple[Path, ...]
+    are_all: bool
+
+
+def dependencies_of(model: type[Model]) -> Dependencies:
+    """The modules that the imports of a model have really led to, wherever they stand, and what these have loaded."""
+    start = sys.modules.get(model.__module__)
+    if start is None or not _has_source(start):
+        return Dependencies((), False)
     folder = Path(str(start.__file__)).parent
     found, waiting = {start.__name__}, [start]
-    files = []
+    files, are_all = [], True
     while waiting:
         module = waiting.pop()
-        if module.__file__ is None:  # a folder without __init__.py
+        files.append(Path(str(module.__file__)))
+        try:
+            tree = ast.parse(files[-1].read_bytes())
+        except (OSError, SyntaxError):  # it is not what was loaded
+            are_all = False
             continue
-        files.append(Path(module.__file__))
-        tree = ast.parse(files[-1].read_bytes())
-        if any(isinstance(node, ast.Name) and node.id in _OPEN for node in ast.walk(tree)):
-            return None
-        for name, is_module in _imported(tree, module.__package__ or ""):
-            if name in found or _is_known_anyway(name):
+        are_all &= not any(isinstance(node, ast.Name) and node.id in _OPEN for node in ast.walk(tree))
+        for name, is_module in _imported(tree, module.__package__ or "", folder):
+            if name in found or _is_of_the_checker(name):
+                continue
+            other = _module(folder, name)
+            if other is None:
+                are_all &= not is_module or name.partition(".")[0] in _PURE
                 continue
             found.add(name)
-            other = _module(folder, name)
-            if other is not None:
+            if not is_of_a_user(other) and not name.startswith("conclave."):
+                are_all &= name.partition(".")[0] in _PURE
+            elif _has_source(other):
                 waiting.append(other)
-            elif is_module:
-                return None
-    return tuple(sorted(files))
+            else:
+                are_all &= getattr(other, "__file__", None) is None  # a folder without __init__.py
+    return Dependencies(tuple(sorted({*files})), are_all)
 
 
-def _imported(tree: ast.AST, package: str) -> Iterator[tuple[str, bool]]:
+def source_of(model: type[Model]) -> Source:
+    """What tells whether a model is still the one that a search was saved of."""
+    found = dependencies_of(model)
+    corrected = frozenset(one.after for one in corrections_of(model))
+    if not found.are_all:
+        return Source("", math.inf, corrected)
+    digest = hashlib.sha256("\0".join(sorted(map(_code_in, found.files))).encode()).hexdigest()
+    edits = [path.stat().st_ctime for path in found.files if not str(path).startswith(SHIPPED)]
+    return Source(digest, max(edits, default=0.0), corrected)
+
+
+def _code_in(path: Path) -> str:
+    """The text of a file without comments, documentation and layout."""
+    tree = ast.parse(path.read_bytes())
+    for node in ast.walk(tree):
+        if isinstance(node, ast.Module | ast.ClassDef | ast.FunctionDef):
+            node.body = [
+                one for one in node.body if not (isinstance(one, ast.Expr) and isinstance(one.value, ast.Constant))
+            ]
+    return ast.unparse(tree)
+
+
+def _imported(tree: ast.AST, package: str, folder: Path) -> Iterator[tuple[str, bool]]:
     """All that is imported anywhere in a file, with the packages around it; whether it has to be a module."""
     for node in ast.walk(tree):
         if isinstance(node, ast.Import):
             names = [alias.name for alias in node.names]
-        elif isinstance(node, ast.ImportFrom):
+        elif isinstance(node, ast.ImportFrom) and (package or not node.level):
             names = [resolve_name("." * node.level + (node.module or ""), package)]
-            yield from ((f"{names[0]}.{alias.name}", False) for alias in node.names)
+            parts = [alias.name for alias in node.names]
+            if parts == ["*"]:  # loads the modules of a package that its __all__ names
+                parts = list(getattr(_module(folder, names[0]), "__dict__", {}).get("__all__", ()))
+            yield from ((f"{names[0]}.{part}", False) for part in parts)
         else:
             continue
         for name in names:
             yield from ((part, True) for part in accumulate(name.split("."), "{}.{}".format))
 
 
-def _is_known_anyway(name: str) -> bool:
-    """Whether a name is of Python or of the checker."""
+def _is_of_the_checker(name: str) -> bool:
     top, _, below = name.partition(".")
-    return top in _PURE or (top == "conclave" and below.partition(".")[0] != "models")
+    return top == "conclave" and below.partition(".")[0] != "models"
 
 
 def _module(folder: Path, name: str) -> ModuleType | None:
-    """A module of the author's that a model in a folder has imported, or a shipped model."""
-    return sys.modules.get(name) if name.startswith("conclave.") else neighbor(folder, name)
+    """The module that a name stands for in a model of a folder, if it has been loaded."""
+    return neighbor(folder, name) or sys.modules.get(name)
+
+
+def _has_source(module: ModuleType) -> bool:
+    return str(getattr(module, "__file__", None)).endswith(".py")
 
 
 def is_as_loaded(path: Path) -> bool:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 import sys
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
@@ -89,6 +90,19 @@ def neighbors(folder: Path, home: Path) -> Iterator[None]:
         new = set(sys.modules) - before
         beside = {name: sys.modules[name] for name in new if _folder(name.partition(".")[0]) in places}
         _known.setdefault(folder, {}).update(beside)
+
+
+def is_of_a_user(module: ModuleType) -> bool:
+    """Whether a module stands in a place of its own: not with Python, nor among installed libraries."""
+    places = [getattr(module, "__file__", None), *getattr(module, "__dict__", {}).get("__path__", ())]
+    return any(isinstance(place, str) and not is_library(place) for place in places)
+
+
+def is_library(path: str) -> bool:
+    """Whether a file or a folder belongs to Python or to an installed library."""
+    return f"{path}{os.sep}".startswith(LIBRARIES) or not {"site-packages", "dist-packages"}.isdisjoint(
+        Path(path).parts
+    )
 
 
 def neighbor(folder: Path, name: str) -> ModuleType | None:

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import ctypes
-import hashlib
 from collections.abc import Sequence
 from dataclasses import replace
 from functools import cached_property
@@ -98,12 +97,6 @@ class Native:
         predicates = self.system.predicates
         values = [predicate.value for k, predicate in enumerate(predicates) if wanted >> k & 1]
         return self.layout.masks(cells_in([*values, *(predicate.fault for predicate in predicates)]))
-
-    @cached_property
-    def digest(self) -> str:
-        """A digest of all that steps, checks and initial states depend on, the same in every process."""
-        text = f"{self.assembly}\n{self.words} {self.fanout} {self.system.rule_start}"
-        return hashlib.sha256(text.encode() + self.initial.tobytes()).hexdigest()
 
     @cached_property
     def initial(self) -> NDArray[np.uint64]:

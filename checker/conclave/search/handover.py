@@ -28,6 +28,11 @@ def levels_of(search: MemorySearch) -> Iterator[Iterator[Words]]:
     return (level_of(search, level) for level in range(search.depth + 1))
 
 
+def level_sizes(search: MemorySearch) -> list[int]:
+    """States of each complete level."""
+    return [int(size) for size in np.diff(search.numbering().starts.sum(axis=1))[: search.depth + 1]]
+
+
 def put_back(search: MemorySearch, levels: Sequence[RowFile], progress: LevelStart) -> None:
     """Let a search that has just begun be where another one was that had these levels.
 

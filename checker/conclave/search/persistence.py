@@ -2,27 +2,38 @@
 
 from __future__ import annotations
 
+import math
 import tempfile
 from collections.abc import Callable, Sequence
 from contextlib import ExitStack
 from dataclasses import dataclass, replace
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
-
-from conclave.language.sizes import enlarged
+from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
     from conclave.language.properties import Property
     from conclave.native.compiled import Native
     from conclave.runs.request import Request
     from conclave.search.cluster.lasting_search import LastingSearch
-    from conclave.search.disk.checkpoint import Checkpoint
     from conclave.search.memory.search_problem import SearchProblem
     from conclave.search.memory.sleep_sets import Footprint
     from conclave.search.resumable import ResumableSearch
 
 EVERY = 60.0
 """Seconds between two checkpoints, about, unless told otherwise."""
+
+
+@dataclass(frozen=True)
+class Source:
+    """What is known of the text of a model; by default nothing.
+
+    digest: of its code; empty if the text does not tell all that the model depends on. edited_at: when the last of the
+    user's files was changed. corrected_after: the releases in which a shipped model in it had other steps.
+    """
+
+    digest: str = ""
+    edited_at: float = math.inf
+    corrected_after: frozenset[str] = frozenset()
 
 
 @dataclass(frozen=True)
@@ -36,6 +47,7 @@ class Persistence:
     disk: Path | None = None
     checkpoint: Path | None = None
     every: float = EVERY
+    source: Source = Source()
 
     def begin(
         self,
@@ -50,6 +62,7 @@ class Persistence:
 
         Raises ``UsageError`` where the directory holds something else, or cannot be used.
         """
+        from conclave.search.adoption import checkpoint_of
         from conclave.search.resumable import ResumableSearch
 
         memory, threads = request.memory, request.threads
@@ -57,28 +70,12 @@ class Persistence:
             return ResumableSearch(
                 problem, memory, self.disk, threads=threads, footprints=footprints, decided_after=decided_after
             )
-        kept = checkpoint_of(self.checkpoint, request, properties, native, problem)
+        kept = checkpoint_of(self.checkpoint, request.title, properties, native, problem, self.source)
         try:
             return ResumableSearch(problem, memory, None, kept, self.every, threads, footprints, decided_after)
         except BaseException:
             kept.close()
             raise
-
-
-def checkpoint_of(
-    directory: Path, request: Request, properties: Sequence[Property], native: Native, problem: SearchProblem
-) -> Checkpoint:
-    """What is kept of a search in a directory; raises ``UsageError`` where it is of another one."""
-    from conclave.search.disk.checkpoint import Checkpoint
-
-    identity: dict[str, Any] = {
-        "title": request.title,
-        "properties": ", ".join(one.name for one in properties),
-        "rules": [f"{rule.kind.value} {rule.name}, {rule.fairness.value} fairness" for rule in request.model.rules],
-        "problem": problem.digest(native.digest),
-    }
-    sizes = enlarged(request.model)
-    return Checkpoint(directory, identity | ({"sizes": dict(sizes)} if sizes else {}))
 
 
 def sizes_kept(directory: Path | str) -> dict[str, int]:
@@ -100,6 +97,7 @@ class OnCluster:
     address: str
     checkpoint: Path | None = None
     every: float = 10.0
+    source: Source = Source()
 
     def begin(
         self,
@@ -112,6 +110,7 @@ class OnCluster:
     ) -> LastingSearch:
         """The search, begun or taken up again; raises ``UsageError`` where there is no cluster or no checkpoint."""
         from conclave.base.machines import machines, own_digest
+        from conclave.search.adoption import checkpoint_of
         from conclave.search.cluster.lasting_search import LastingSearch
         from conclave.search.cluster.ray_crew import PartedProblem, RayCrew
 
@@ -119,7 +118,7 @@ class OnCluster:
         with ExitStack() as held:
             there = held.enter_context(machines(self.address, {}))
             directory = self.checkpoint or Path(held.enter_context(tempfile.TemporaryDirectory(prefix="conclave-")))
-            kept = checkpoint_of(directory, request, properties, native, problem)
+            kept = checkpoint_of(directory, request.title, properties, native, problem, self.source)
             held.callback(kept.close)
 
             def hire() -> RayCrew:

@@ -14,7 +14,7 @@ from conclave.search.disk.checkpoint import Checkpoint
 from conclave.search.disk.disk_search import DiskSearch
 from conclave.search.disk.files import RowFile, Store
 from conclave.search.disk.level_start import LevelStart, progress_of
-from conclave.search.handover import level_of, levels_of, put_back
+from conclave.search.handover import level_of, level_sizes, levels_of, put_back
 from conclave.search.memory.memory_search import MemorySearch
 from conclave.search.memory.search_problem import SearchProblem
 from conclave.search.search import Search, Status
@@ -54,7 +54,7 @@ class ResumableSearch:
         """The states that were known from the checkpoint, if the search went on from one."""
         self.problem = ""
         """What the system says of the disk, once it does not do any more."""
-        self.notes: list[str] = []
+        self.notes: list[str] = [] if checkpoint is None else checkpoint.notes
         """What else has happened, for people."""
         self.unsaved = ""
         """What the system said when a checkpoint could not be written; the search went on without it."""
@@ -78,6 +78,8 @@ class ResumableSearch:
         except OSError as problem:
             self.problem = str(problem)
             return Status.OUT_OF_DISK
+        if self._checkpoint is not None and self._checkpoint.is_in_doubt:
+            self._confirm(self._checkpoint, status)
         # saving is not to take more than a tenth of the time
         wait = max(self._every, 10 * self._saving_takes)
         if status is Status.RUNNING and time.perf_counter() - self._saved_at >= wait:
@@ -178,9 +180,19 @@ class ResumableSearch:
                 self._give_up_levels()
         self.resumed = self.current.states
 
+    def _confirm(self, checkpoint: Checkpoint, status: Status) -> None:
+        """Compare with a checkpoint that is in doubt; raises ``UsageError`` where it is of another model."""
+        found = self.current
+        sizes = found.level_sizes if isinstance(found, DiskSearch) else level_sizes(found.all_in_memory)
+        try:
+            self.resumed = checkpoint.confirm(sizes, status is Status.DONE)
+        except UsageError:
+            self.close(is_done=False)
+            raise
+
     def _save(self) -> None:
         """Write a checkpoint, if there is to be one and this is a point to go on from."""
-        if self._checkpoint is None:
+        if self._checkpoint is None or self._checkpoint.is_in_doubt:
             return
         begun = time.perf_counter()
         if self._in_memory is not None:

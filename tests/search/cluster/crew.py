@@ -81,7 +81,7 @@ class InParts:
         footprints: Callable[[], Sequence[Footprint]],
         decided_after: int | None,
     ) -> LastingSearch:
-        kept = Checkpoint(self.directory / "checkpoint", {"title": request.title, "format": 0})
+        kept = Checkpoint(self.directory / "checkpoint", {"title": request.title})
 
         def hire() -> LocalCrew:
             lost_after = self.losses[self.hired] if self.hired < len(self.losses) else None

@@ -120,7 +120,7 @@ def lasting(directory: Path, losses: list[int], sizes: list[int]) -> LastingSear
     def hire() -> LocalCrew:
         return LocalCrew(five(), (), sizes.pop(0), losses.pop(0) if losses else None)
 
-    return LastingSearch(five(), hire, Checkpoint(directory, {"format": 0}), True, 0.0, None)
+    return LastingSearch(five(), hire, Checkpoint(directory, {}), True, 0.0, None)
 
 
 @settings(max_examples=cases(12), deadline=None)
@@ -144,7 +144,7 @@ def test_who_is_lost_each_time_has_too_little_memory(tmp_path: Path) -> None:
 
 def test_one_machine_and_many_go_on_with_what_the_others_have_saved(tmp_path: Path) -> None:
     def alone() -> ResumableSearch:
-        return ResumableSearch(five(), MEMORY, None, Checkpoint(tmp_path, {"format": 0}), 0.0)
+        return ResumableSearch(five(), MEMORY, None, Checkpoint(tmp_path, {}), 0.0)
 
     for begin in (lambda: lasting(tmp_path, [], [3]), alone, lambda: lasting(tmp_path, [], [2])):
         search = begin()

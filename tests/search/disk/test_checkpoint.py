@@ -12,7 +12,7 @@ from conclave.base.errors import UsageError
 from conclave.search.disk.checkpoint import Checkpoint, Identity
 from conclave.search.disk.files import RowFile
 
-IDENTITY: Identity = {"title": "bully n=3", "properties": "uniqueness", "digest": "a"}
+IDENTITY: Identity = {"title": "bully n=3", "properties": "uniqueness", "problem": "a"}
 
 
 def written(directory: Path) -> RowFile:
@@ -86,8 +86,7 @@ def test_a_changed_manifest_is_noticed(tmp_path: Path) -> None:
     [
         ("title", "is of bully n=3, not something else"),
         ("properties", "for the properties uniqueness, not something else"),
-        ("digest", "its source, or Conclave, has changed"),
-        ("format", "of another version of Conclave"),
+        ("problem", "its source, or Conclave, has changed"),
     ],
 )
 def test_a_checkpoint_of_something_else_is_refused(key: str, words: str, tmp_path: Path) -> None:
@@ -95,6 +94,13 @@ def test_a_checkpoint_of_something_else_is_refused(key: str, words: str, tmp_pat
     with pytest.raises(UsageError, match=words):
         Checkpoint(tmp_path, {**IDENTITY, key: "something else"})
     assert Checkpoint(tmp_path, IDENTITY).content, "it is still there"
+
+
+def test_a_checkpoint_of_a_later_format_is_refused(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("conclave.search.disk.checkpoint.FORMAT", 99)
+    written(tmp_path)
+    with pytest.raises(UsageError, match="of another version of Conclave"):
+        Checkpoint(tmp_path, IDENTITY)
 
 
 def test_two_processes_do_not_use_one_checkpoint(tmp_path: Path) -> None:

@@ -15,7 +15,7 @@ from conclave.checking.unknown_verdicts import not_compiled, nothing_known
 from conclave.runs.memory_limit import more_memory
 from conclave.runs.request import Option, Request
 from conclave.runs.verdict import Run
-from conclave.search.persistence import EVERY, Persistence
+from conclave.search.persistence import EVERY, Persistence, Source
 
 if TYPE_CHECKING:
     from conclave.liveness.run_graph import RunGraph
@@ -116,19 +116,24 @@ def _persistence(request: Request) -> Persistence | OnCluster | None:
     """How the search is to be kept, if it is; raises ``UsageError`` where that was not said in a way that works."""
     disk, checkpoint = request.option(DISK), request.option(CHECKPOINT)
     every = request.option(CHECKPOINT_EVERY)
+    source = Source()
+    if checkpoint is not None:
+        from conclave.checking.dependencies import source_of
+
+        source = source_of(type(request.model))
     if request.option(CLUSTER):
         if disk is not None:
             raise UsageError("a cluster keeps states in memory: leave --disk out")
         from conclave.search.persistence import OnCluster
 
-        return OnCluster(request.option(CLUSTER), checkpoint, *([] if every is None else [every]))
+        return OnCluster(request.option(CLUSTER), checkpoint, OnCluster.every if every is None else every, source)
     if disk is None and checkpoint is None:
         if every is not None:
             raise UsageError("--checkpoint-every goes with --checkpoint DIR")
         return None
     if disk is not None and checkpoint is not None:
         raise UsageError("a checkpoint holds all files itself: give --checkpoint or --disk, not both")
-    return Persistence(disk, checkpoint, EVERY if every is None else every)
+    return Persistence(disk, checkpoint, EVERY if every is None else every, source)
 
 
 def _told(exploration: Exploration) -> Run:

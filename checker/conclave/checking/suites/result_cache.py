@@ -20,7 +20,7 @@ from pathlib import Path
 
 from conclave.base.cache import cache_directory, cache_places, keep, read_kept
 from conclave.base.errors import ConclaveError
-from conclave.checking.dependencies import checker_files, is_as_loaded, sources_of
+from conclave.checking.dependencies import checker_files, dependencies_of, is_as_loaded
 from conclave.checking.find_model import find_model
 from conclave.checking.suites.check_suites import Plan, check_all, model_of
 from conclave.checking.suites.compare import Checked, compare, compare_opinions
@@ -74,9 +74,10 @@ def _place(configuration: Configuration, plan: Plan) -> Path | None:
 def _files(model: str) -> tuple[Path, ...] | None:
     """The files that tell all that the answers about a model depend on, if there are such."""
     try:
-        return sources_of(find_model(model))
+        found = dependencies_of(find_model(model))
     except ConclaveError:  # told when it is checked
         return None
+    return found.files if found.are_all else None
 
 
 @cache

@@ -73,6 +73,8 @@ class ClusterSearch(NotingSearch):
         self._before = LevelStart(0, Counts(0, 0, 0, *np.zeros((3, rules), np.int64))) if progress is None else progress
         self._status = Status.RUNNING
         self._heard: list[Heard] = []
+        self.level_sizes: dict[int, int] = {}
+        """States of each level that it has begun to expand."""
         self._paths: list[tuple[Words, NDArray[np.uint32]]] = []
         self._is_at_work = self._is_next_level = False
         for level in levels[1:]:
@@ -178,6 +180,8 @@ class ClusterSearch(NotingSearch):
     def _listen(self, heard: list[Heard]) -> None:
         """Put together what the parts tell."""
         self._heard = heard
+        if size := sum(one.size for one in heard):
+            self.level_sizes[heard[0].progress.depth] = size
         now = _together([self._before, *(one.progress for one in heard)])
         self._counts = now.counts
         for one, noted in now.violations.items():

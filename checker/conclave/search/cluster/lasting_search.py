@@ -46,8 +46,8 @@ class LastingSearch:
         self._levels: list[RowFile] = []
         self._progress: LevelStart | None = None
         self._attempts = 0
-        self.notes: list[str] = []
-        """What was lost."""
+        self.notes = checkpoint.notes
+        """What was lost, and what was done to go on from the checkpoint."""
         self._saving_takes = 0.0
         self.held = ExitStack()
         """What is to be closed at the end."""
@@ -67,6 +67,9 @@ class LastingSearch:
         """Explore for about so many seconds, and say what it came to so far."""
         try:
             status = self.current.advance(seconds)
+            if self._checkpoint.is_in_doubt:
+                self._confirm(status)
+                return status
             wait = max(self._every, 10 * self._saving_takes)  # saving is not to take more than a tenth of the time
             if self.current.may_save and time.perf_counter() - self._saved_at >= wait:
                 self._save()
@@ -119,6 +122,14 @@ class LastingSearch:
                 crew.close()
                 raise
         raise MemoryError(f"workers were killed {MOST_ATTEMPTS} times")
+
+    def _confirm(self, status: Status) -> None:
+        """Compare with a checkpoint that is in doubt; raises ``UsageError`` where it is of another model."""
+        try:
+            self.resumed = self._checkpoint.confirm([*self.current.level_sizes.values()], status is Status.DONE)
+        except UsageError:
+            self.close(is_done=False)
+            raise
 
     def _save(self) -> None:
         begun = time.perf_counter()

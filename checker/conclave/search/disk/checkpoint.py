@@ -12,15 +12,17 @@ import fcntl
 import hashlib
 import json
 import os
-from collections.abc import Sequence
+from collections.abc import Container, Sequence
 from pathlib import Path
 from typing import Any
 
 from conclave.base.errors import UsageError
 from conclave.search.disk.files import SUFFIX, RowFile, Store, verified
 
-FORMAT = 2
-"""Changes whenever checkpoints written before cannot be read any more."""
+FORMAT = 3
+"""Of the manifests that are written."""
+_READ = (2, FORMAT)
+"""The formats that are read. Format 2 does not say which text and which layout of states it is of."""
 
 _MANIFEST = "manifest.json"
 _NEXT = _MANIFEST + ".new"
@@ -29,9 +31,12 @@ _BEGINNING = b'{"digest": "'
 _LOCK = "search.conclave-lock"
 _MADE = "the directory was made for this checkpoint\n"
 """Stands in the lock where that is so."""
+_COPYING = 0.05
+"""Seconds within which no search writes all files of a checkpoint."""
+_CHANGED = "of the model as it was: its source, or Conclave, has changed since"
 
 Identity = dict[str, Any]
-"""What is searched, for people and for comparing: title, properties, and digests."""
+"""What is searched, for people and for comparing: see ``search/adoption.py``."""
 
 
 def identity_in(directory: Path) -> Identity:
@@ -67,15 +72,16 @@ class Checkpoint:
             self._lock.write(_MADE)
             self._lock.flush()
         self.store = Store(directory, durable=True)
+        self.notes: list[str] = []
+        """What was done to go on from it, for people."""
+        self._unconfirmed: list[int] = []
         try:
             self.content = self._read()
             self.files = {about["name"]: verified(directory, about) for about in (self.content or {}).get("files", [])}
         except BaseException:
             self._lock.close()
             raise
-        for path in directory.glob("*" + SUFFIX):
-            if path.name not in self.files:
-                path.unlink()
+        self._remove_all_but(self.files)
         for file in self.files.values():
             self.store.take(file)
 
@@ -102,21 +108,61 @@ class Checkpoint:
         """Whether there is anything to go on from."""
         return (self.directory / _MANIFEST).exists()
 
+    @property
+    def begun_at(self) -> float | None:
+        """When its search began; None if the times of its files are not those of a search, as in a copy."""
+        paths = [self.directory / name for name in (_LOCK, *sorted(self.files), _MANIFEST)]
+        times = [path.stat().st_mtime for path in paths]
+        return times[0] if times == sorted(times) and times[-1] - times[0] > _COPYING else None
+
+    def doubt(self, sizes: Sequence[int]) -> None:
+        """Let the search begin anew, and keep this checkpoint until it has found levels of these sizes again."""
+        self.content, self._unconfirmed = None, list(sizes)
+
+    @property
+    def is_in_doubt(self) -> bool:
+        """Whether it may be of another model; then it is neither replaced nor removed."""
+        return bool(self._unconfirmed)
+
+    def confirm(self, sizes: Sequence[int], are_all: bool) -> int | None:
+        """Compare a checkpoint in doubt with the sizes of the levels found so far; its states, if that ends the doubt.
+
+        Raises ``UsageError`` where they differ.
+        """
+        expected = self._unconfirmed
+        if list(sizes[: len(expected)]) != (expected if are_all else expected[: len(sizes)]):
+            raise self._refusal(_CHANGED)
+        if len(sizes) < len(expected):
+            return None
+        for file in self.files.values():
+            self.store.drop(file)
+        self._unconfirmed = []
+        self.notes.append("the checkpoint is of another version of Conclave: it was confirmed by a search to its depth")
+        return sum(expected)
+
     def remove(self) -> None:
         """Remove it, and the directory if it was made for it and is empty: what it was for has been achieved."""
+        if self.is_in_doubt:
+            return
         self._lock.seek(0)
         was_made = _MADE in self._lock.read()
         for name in (_MANIFEST, _NEXT):
             (self.directory / name).unlink(missing_ok=True)
-        for path in self.directory.glob("*" + SUFFIX):
-            path.unlink()
+        self._remove_all_but(())
         (self.directory / _LOCK).unlink(missing_ok=True)
         if was_made and not any(self.directory.iterdir()):
             self.directory.rmdir()
 
     def close(self) -> None:
         """Let other processes use it."""
+        if self.is_in_doubt and not self._lock.closed:
+            self._remove_all_but(self.files)
         self._lock.close()
+
+    def _remove_all_but(self, names: Container[str]) -> None:
+        for path in self.directory.glob("*" + SUFFIX):
+            if path.name not in names:
+                path.unlink()
 
     def _read(self) -> dict[str, Any] | None:
         """The content of the manifest, if there is one."""
@@ -136,15 +182,20 @@ class Checkpoint:
         return body
 
     def _compare(self, found: Identity) -> None:
-        where = f"the checkpoint in {self.directory} is"
+        """Raise ``UsageError`` for what is surely of another search."""
+        own = self._identity
+        if found.get("format") not in _READ:
+            raise self._refusal("of another version of Conclave")
+        for key, what, between in (("title", "of", " "), ("properties", "for the properties", ", ")):
+            if sorted(found.get(key, "").split(between)) != sorted(own.get(key, "").split(between)):
+                raise self._refusal(f"{what} {found.get(key)}, not {own.get(key)}")
+        is_comparable = all(found.get(key) == own.get(key) for key in ("conclave", "properties"))
+        if is_comparable and found.get("problem") != own.get("problem"):
+            raise self._refusal(_CHANGED)
+
+    def _refusal(self, what: str) -> UsageError:
         remedy = "give another directory, or remove this one to begin anew"
-        if found.get("format") != self._identity["format"]:
-            raise UsageError(f"{where} of another version of Conclave; {remedy}")
-        for key, what in (("title", "of"), ("properties", "for the properties")):
-            if found.get(key) != self._identity.get(key):
-                raise UsageError(f"{where} {what} {found.get(key)}, not {self._identity.get(key)}; {remedy}")
-        if found != self._identity:
-            raise UsageError(f"{where} of the model as it was: its source, or Conclave, has changed since; {remedy}")
+        return UsageError(f"the checkpoint in {self.directory} is {what}; {remedy}")
 
 
 def _demand_own(directory: Path) -> None:

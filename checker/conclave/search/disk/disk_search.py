@@ -134,8 +134,13 @@ class DiskSearch(NotingSearch):
         self._masks = self._store.take(files[saved["masks"]]) if saved["masks"] else None
         self._kinds.restore(saved["commuting"])
         self._position = saved["position"]
-        self._resume_from(LevelStart.of_dict(saved["progress"]))
+        progress = LevelStart.of_dict(saved["progress"])
+        self._resume_from(progress)
         self._work = self._search()
+        if counted := saved.get("counted"):  # so many states of the level are in the counts, but their successors lost
+            while self._position < counted and self._status is Status.RUNNING:
+                next(self._work, None)
+            self._resume_from(progress)
 
     def saved(self) -> dict[str, Any]:
         """What has to be known, with its files, to go on later from here; only where ``may_save``."""
@@ -196,6 +201,11 @@ class DiskSearch(NotingSearch):
     def states(self) -> int:
         """States of all levels that are complete."""
         return sum(level.rows for level in self._levels)
+
+    @property
+    def level_sizes(self) -> list[int]:
+        """States of each level that is complete."""
+        return [level.rows for level in self._levels]
 
     @property
     def transitions(self) -> int:

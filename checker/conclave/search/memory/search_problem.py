@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import hashlib
 from collections.abc import Callable, Sequence
-from dataclasses import dataclass, fields
+from dataclasses import dataclass, fields, replace
 from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
@@ -34,12 +34,14 @@ class SearchProblem:
     def digest(self, code: str) -> str:
         """A digest of all that is asked, the same in every process. code: of what the steps and the check do.
 
-        Whatever is added to a problem is part of it; only the addresses of the code differ from process to process.
+        Whatever is added to a problem is part of it, except the addresses of the code and rules that have no step.
         """
+        has_steps = self.rule_start[1:] > self.rule_start[:-1]
+        shorter = replace(self, rule_start=self.rule_start[1:][has_steps], situation_of=self.situation_of[has_steps])
         digest = hashlib.sha256(code.encode())
         for field in fields(self):
             if field.name not in ("step", "check"):
-                value = getattr(self, field.name)
+                value = getattr(shorter, field.name)
                 digest.update(f" {field.name} ".encode())
                 digest.update(repr(value).encode() if value is None or isinstance(value, int) else value.tobytes())
         return digest.hexdigest()

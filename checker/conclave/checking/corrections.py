@@ -1,0 +1,37 @@
+"""Shipped models whose steps differ from those of a release: what was recorded or saved of them then does not fit.
+
+Shipped models are an interface. A more faithful behavior comes behind a parameter; only one that gave a wrong verdict
+is changed in place, and gets a line here.
+"""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+
+from conclave.language.model import Model
+
+
+@dataclass(frozen=True)
+class Correction:
+    """model: the name of a shipped class. after: the last release without the correction. what: it is now so."""
+
+    model: str
+    after: str
+    what: str
+
+
+CORRECTIONS = (
+    Correction(
+        "Kubernetes",
+        "2360ba6",
+        "a holder takes its own lease back without waiting, and its first renewal is due at once",
+    ),
+    Correction("Raft", "2360ba6", "a hand-over passes the lease, and a node that is down begins no election"),
+    Correction("Zookeeper", "2360ba6", "a server counts the notes of servers that already follow or lead as votes"),
+)
+
+
+def corrections_of(model: type[Model]) -> list[Correction]:
+    """The corrections of the shipped models that a model is, or is derived from."""
+    shipped = {base.__name__ for base in model.__mro__ if base.__module__.startswith("conclave.models.")}
+    return [one for one in CORRECTIONS if one.model in shipped]
