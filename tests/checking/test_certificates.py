@@ -8,8 +8,11 @@ import pytest
 
 from conclave.base.deadline import GaveUp
 from conclave.base.errors import UsageError
-from conclave.checking.certificates import check_certificate
+from conclave.checking.certificates import _goal, check_certificate
 from conclave.command.main import main
+from conclave.smt.certificate import Origin, certificate
+from conclave.smt.invariant_proof import prove_by_listing
+from conclave.smt.limits import Limits
 
 COIN = Path(__file__).parents[1] / "examples" / "coin.py"
 PROVE = ["--engine", "induction", "--certificate"]
@@ -48,6 +51,65 @@ def test_the_model_has_changed(tmp_path: Path) -> None:
     moved.write_text(changed)
     assert check_certificate(file, f"{copy}:Counter")[1].accepted
     assert not check_certificate(file, f"{moved}:Counter")[1].accepted
+
+
+STAIRS = """\
+from conclave import Bool, Model, Range, Var, invariant, rule, when
+
+
+class Stairs(Model):
+    x = Var(Range(6))
+    has_jumped = Var(Bool)
+    alarm = Var(Bool)
+    jumps = Var(Range(3), initial=1)
+
+    @rule
+    def up(self):
+        when(self.x < 2)
+        self.x += 1
+
+    @rule
+    def jump(self):
+        when(self.x < 3 and not self.has_jumped)
+        self.has_jumped = True
+        self.x += 2
+
+    @invariant
+    def low(self):
+        return self.x < 5 and not self.alarm
+"""
+SAME_RUNS = {
+    "as it is": STAIRS,
+    "another form": STAIRS.replace("when(self.x < 2)", "when(self.x == 0 or self.x == 1)"),
+    "otherwise where no run leads": STAIRS.replace("when(self.x < 2)", "when(self.x < 2 or self.x == 5)"),
+    "a constant that no compiler finds": STAIRS.replace("+= 1", "+= 1\n        self.alarm = self.x == 4"),
+    "a step that is never enabled": STAIRS
+    + "\n    @rule\n    def fall(self):\n        when(self.x == 5)\n        self.x = 0\n",
+    "a second count": STAIRS.replace(
+        "self.has_jumped = True", "when(self.jumps > 0)\n        self.jumps -= 1\n        self.has_jumped = True"
+    )
+    .replace("    jumps = Var(Range(3), initial=1)", "    left = Var(Range(2), initial=1)")
+    .replace("self.jumps", "self.left"),
+}
+"""What other compilers may make of a model, written as models."""
+
+
+@pytest.mark.parametrize("written", SAME_RUNS)
+def test_how_a_step_is_compiled_makes_no_difference(
+    written: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr("conclave.smt.certificate_check.find_spec", lambda _: None)
+    others = {**SAME_RUNS, "other runs": STAIRS.replace("self.x += 2", "self.x += 1")}
+    models = {name: tmp_path / f"stairs_{k}.py" for k, name in enumerate(others)}
+    for name, text in others.items():
+        models[name].write_text(text)
+    file = tmp_path / "proof.smt2"
+    origin = Origin(str(models[written]), (), "low")
+    goal = _goal(origin, origin.model)
+    proof = prove_by_listing(goal, Limits())
+    file.write_text(certificate(goal, proof.invariant, origin))
+    found = {name: check_certificate(file, str(path))[1] for name, path in models.items()}
+    assert [name for name, one in found.items() if not one.accepted] == ["other runs"], found
 
 
 def test_refused_with_status_one(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:

@@ -98,7 +98,7 @@ def test_a_checkpoint_of_a_changed_model_is_refused(
 ) -> None:
     """Also if the times of the files do not tell."""
     model = kept / "greeting.py"
-    model.write_text(model.read_text().replace("if j != i:", "if j > i:"))
+    model.write_text(model.read_text().replace("when(i not in", "when(i > 0 and i not in"))
     as_if_large_and_begun(begun, kept / kind, monkeypatch)
     assert resume(kind) == MISTAKE
     assert "give another directory, or remove this one to begin anew" in capsys.readouterr().err

@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import hashlib
 from collections.abc import Iterator, Sequence
+from itertools import pairwise
 from pathlib import Path
 from typing import Any
 
@@ -131,7 +132,8 @@ def _holds_sample(levels: Sequence[RowFile], are_scrambled: bool, problem: Searc
         return False
     kinds, states = Kinds(problem.rule_start), initial
     older = [initial[:0]]
-    for level in levels[1:]:
+    for before, level in pairwise(levels):
+        is_whole = len(states) == before.rows <= _SAMPLE
         made = [initial[:0]]
         for state in states[:: max(1, len(states) // _SAMPLE)]:
             found = successors(problem.step, state, problem.fanout, kinds.of.ctypes.data)
@@ -141,6 +143,8 @@ def _holds_sample(levels: Sequence[RowFile], are_scrambled: bool, problem: Searc
         following = np.concatenate(made)
         are_new = _are_in(level, are_scrambled, following)
         states = np.unique(following[are_new], axis=0)
+        if is_whole and len(states) != level.rows:
+            return False
         older.append(following[~are_new])
     missing = np.concatenate(older)
     for level in levels:

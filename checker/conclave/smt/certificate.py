@@ -58,14 +58,18 @@ def _lines(goal: Goal, lemmas: Sequence[Term], origin: Origin) -> Iterator[str]:
     parts = [*well_typed(now), call("good", now), *lemmas]
     yield from definition("invariant", [now], parts)
     yield "\n; what is to be shown: unsat throughout"
-    yield from _question("initiation", [call("initial", now), f"(not {call('invariant', now)})"])
-    for instance in encoding.instances:
-        name = name_of(goal, instance)
-        step = call(name, now, after)
-        yield from _question(
-            f"consecution of {name}", [call("invariant", now), step, f"(not {call('invariant', after)})"]
-        )
-    yield from _question("safety", [call("invariant", now), f"(not {call('good', now)})"])
+    yield from questions_about(
+        [name_of(goal, instance) for instance in encoding.instances], *map(symbols, (now, after))
+    )
+
+
+def questions_about(steps: Sequence[str], now: Sequence[str], after: Sequence[str]) -> Iterator[str]:
+    """The lines that ask all obligations, given the names of the steps and the symbols of two states."""
+    before, later = applied("invariant", now), applied("invariant", after)
+    yield from _question("initiation", [applied("initial", now), f"(not {before})"])
+    for name in steps:
+        yield from _question(f"consecution of {name}", [before, applied(name, [*now, *after]), f"(not {later})"])
+    yield from _question("safety", [before, f"(not {applied('good', now)})"])
 
 
 def header(title: str, origin: Origin) -> list[str]:
@@ -87,8 +91,17 @@ def definition(name: str, vectors: Sequence[StateVector], parts: Sequence[Term |
 
 def call(name: str, *vectors: StateVector) -> str:
     """A condition applied to state vectors."""
-    arguments = [symbol(str(term)) for vector in vectors for term in vector.terms]
+    return applied(name, [one for vector in vectors for one in symbols(vector)])
+
+
+def applied(name: str, arguments: Sequence[str]) -> str:
+    """A condition applied to symbols."""
     return f"({symbol(name)} {' '.join(arguments)})" if arguments else symbol(name)
+
+
+def symbols(vector: StateVector) -> list[str]:
+    """What the constants of a state are called in a script."""
+    return [symbol(str(term)) for term in vector.terms]
 
 
 def _question(name: str, parts: Sequence[str]) -> Iterator[str]:

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Wrote everything else in this folder, with Conclave as of commit 2360ba6 installed: cd here, and run it.
+# Wrote the files in this folder, other than room.py and my_lease.py, with Conclave as of commit 2360ba6 installed: cd here, and run it.
 set -euo pipefail
 
 # What shipped models import: people copy them, and change the copy.
@@ -23,6 +23,9 @@ conclave check greeting.toml --record
 for engine in pdr induction every-n; do
   conclave run ./greeting.py n=2 crashes=1 --property uniqueness --engine $engine --certificate $engine.smt2
 done
+# A fault that the model counts by itself, and a model with a horizon.
+conclave run ./room.py n=3 --property uniqueness --engine induction --certificate room.smt2
+conclave run ./my_lease.py n=2 --property uniqueness --engine induction --certificate lease.smt2
 
 checkpoint() {  # KIND WORD...: kill a search as soon as it has saved itself in a checkpoint of this kind
   conclave run ./greeting.py --property uniqueness --exhaustive --checkpoint $1 --checkpoint-every 0 "${@:2}" &
