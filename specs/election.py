@@ -31,6 +31,9 @@ from conclave.language.rules import RuleKind
 
 CAN_ELECT = atom("can elect")
 
+ABOUT_FOLLOWERS = ("no dead leader", "agreement", "no stuck state", "recovery", "no dead end")
+"""The properties that need ``leader_of``."""
+
 
 @in_every_state
 @told_by(lambda m: who_follows_whom(m))
@@ -188,6 +191,8 @@ def belief(m: Election, i: int) -> tuple[str, str]:
         return "is down", "are down"
     if m.is_leader(i):
         return "leads", "lead"
+    if type(m).leader_of is Election.leader_of:
+        return "does not lead", "do not lead"
     leader = m.leader_of(i)
     if leader is None:
         return "knows of no leader", "know of no leader"

@@ -65,7 +65,7 @@ def test_what_a_suite_recorded_before_it_was_called_vacuous(
     assert main(["check", "mine.toml", "--processes", "1"]) == EXPECTED
     (tmp_path / "mine.toml").write_text(re.sub("transitions = .*", "", recorded))
     assert main(["check", "mine.toml", "--processes", "1"]) == DIFFERENT
-    assert "termination: expected to say something" in capsys.readouterr().out
+    assert "termination: expected holds, found that it holds only vacuously" in capsys.readouterr().out
 
 
 def test_an_interruption_says_how_to_continue(capsys: pytest.CaptureFixture[str]) -> None:

@@ -13,9 +13,9 @@ from conclave.models.kubernetes import Kubernetes
 
 
 class Deaf(Election):
-    """Its network is told of no fault."""
+    """Its network names a fault of its own, and so has none of the election."""
 
-    net = Network(Election.Node, carries=Election.Node)
+    net = Network(Election.Node, carries=Election.Node, losses=0)
 
 
 class HalfTold(Election):

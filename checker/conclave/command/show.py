@@ -9,7 +9,7 @@ from typing import Any
 from conclave.command.terminal import filled, fits_terminal, paint, terminal_width
 from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR
-from conclave.language.warnings import ModelWarning
+from conclave.language.warnings import EMPTY_MODEL, ModelWarning
 from conclave.runs.choose import state_properties, temporal_properties
 from conclave.runs.trace import Trace
 from conclave.runs.verdict import Cost, Figures, Outcome, Run, Verdict, grouped
@@ -63,11 +63,11 @@ def verdicts_text(run: Run) -> str:
         if verdict.outcome is Outcome.UNKNOWN:
             unknown.setdefault(verdict.reason, []).append(verdict.property)
     shared = {reason: names for reason, names in unknown.items() if len(names) > 1}
-    lines = []
+    lines = [warning_text(one) for one in run.warnings if one.kind == EMPTY_MODEL]
     for verdict in run.verdicts:
         words = paint("unknown", Outcome.UNKNOWN) if verdict.reason in shared else _words(verdict)
         lines.append(filled(words, f"  {mark(verdict.outcome)} {verdict.property:<{width}}  ", width + 6))
-    lines += map(warning_text, run.warnings)
+    lines += [warning_text(one) for one in run.warnings if one.kind != EMPTY_MODEL]
     for reason, names in shared.items():
         about = f" ({', '.join(names)})" if len(shared) > 1 else ""
         lines.append(filled(reason, f"\nunknown{about}: "))
@@ -173,7 +173,9 @@ def length_in_words(trace: Trace) -> str:
 
 def _words(verdict: Verdict) -> str:
     words = paint(verdict.outcome.value, verdict.outcome)
-    if verdict.outcome is Outcome.VIOLATED and verdict.trace is not None:
+    if verdict.outcome is Outcome.VIOLATED and verdict.trace is not None and not len(verdict.trace):
+        words += _without_steps(verdict)
+    elif verdict.outcome is Outcome.VIOLATED and verdict.trace is not None:
         words += f" in {length_in_words(verdict.trace)}"
     elif verdict.outcome is Outcome.HOLDS and verdict.horizon:
         words += " up to the horizon"
@@ -182,6 +184,14 @@ def _words(verdict: Verdict) -> str:
     if verdict.vacuous:
         words += f", but vacuously: {verdict.vacuous}"
     return words
+
+
+def _without_steps(verdict: Verdict) -> str:
+    """How a property is violated if no step is needed to show it: by a state, or by what cannot follow from it."""
+    assert verdict.trace is not None
+    if any(one.name == verdict.property for one in state_properties(verdict.trace.model)):
+        return " in an initial state"
+    return f": {verdict.reason[:1].lower()}{verdict.reason[1:].partition(': ')[0].removesuffix('.')}"
 
 
 def _rules(run: Run) -> str:

@@ -37,6 +37,8 @@ class Domain(Generic[T]):
     name: str | None = None
     position: Position | None
     """Where the declaration stands in the author's file."""
+    keywords: frozenset[str]
+    """The arguments that the author has given by name."""
 
     def resolve(self, known: Mapping[str, Any], model: Any) -> types.Type:
         """The concrete type once the parameters are known."""
@@ -63,7 +65,7 @@ class Domain(Generic[T]):
                 shown = _EXAMPLES.get(cls.__name__, "it with the arguments that it has")
                 raise mistake_here(f"{cls.__name__}(...): {problem}", f"write {shown}") from None
             self = super().__new__(cls)
-            self.position = here()
+            self.position, self.keywords = here(), frozenset(named)
             return self
 
         def __set_name__(self, owner, name):

@@ -29,12 +29,11 @@ class Election(FailureDetector, Clocks, UnreliableLinks):
     To write an election of your own, subclass it and say
 
     * the state of a node: ``leader = Map(Election.Node, Optional(Election.Node))``, and the messages:
-      ``net = Network(Election.Node, carries=..., capacity=..., order=Election.order, losses=Election.losses,
-      duplicates=Election.duplicates)``;
+      ``net = Network(Election.Node, carries=...)``;
     * its steps: ``@rule(i=Election.Node)`` for what a node does by itself, ``@receive(net)`` for what it does with a
       message. A node that is down takes none of them and gets no message, so that rules need not ask. Ask
       ``self.suspects(i, j)`` for what ``i`` knows of ``j``, never ``self.alive[j]``: no node can see that;
-    * how it looks from outside: ``is_leader`` and ``leader_of`` (both needed), ``term_of`` where there are terms,
+    * how it looks from outside: ``is_leader``; ``leader_of`` if nodes follow one, ``term_of`` where there are terms,
       ``is_rightful`` where the algorithm promises who wins, ``announces`` where nobody is told who did,
       ``can_elect`` where it takes more than one live node to elect a leader;
     * what it claims, if that is less than what is claimed of every election: ``claims = ("uniqueness", "agreement")``
@@ -48,6 +47,7 @@ class Election(FailureDetector, Clocks, UnreliableLinks):
     """
 
     claims: ClassVar[tuple[str, ...] | AllBut] = all_but()
+    __shares_faults__ = True  # with networks that name none
 
     def is_leader(self, i: int) -> bool:
         """Whether node ``i`` holds itself for the leader."""

@@ -2,13 +2,12 @@
 
 from __future__ import annotations
 
-from types import FunctionType
 from typing import Any
 
 from conclave.base.errors import UsageError
 from conclave.language.initial_values import initial_values
 from conclave.language.model import Model
-from conclave.language.names_read import names_in
+from conclave.language.names_read import is_mentioned
 from conclave.language.network import FIFO, Network
 from conclave.language.params import Param
 
@@ -46,7 +45,7 @@ class UnreliableLinks(Model):
 
 def takes_notice(model: Model, name: str, other: Any) -> bool:
     """Whether a network or a method of a model's own would notice another value of a parameter."""
-    return _is_mentioned(type(model), name) or _declared(model) != _declared(model, **{name: other})
+    return is_mentioned(type(model), name) or _declared(model) != _declared(model, **{name: other})
 
 
 def _mix_in(cls: type) -> str:
@@ -69,14 +68,3 @@ def _declared(model: Model, **others: Any) -> list[Any]:
         return [object()]
     finally:
         model.__dict__["parameters"] = before
-
-
-def _is_mentioned(cls: type, name: str) -> bool:
-    """Whether a method of the model's own speaks of a parameter."""
-    return any(
-        name in names_in(value.__code__)
-        for base in cls.__mro__
-        if not base.__module__.startswith("conclave.language.")
-        for value in vars(base).values()
-        if isinstance(value, FunctionType)
-    )

@@ -28,3 +28,14 @@ def names_reached(cls: type, methods: Iterable[str]) -> set[str]:
             waiting += names
             waiting += [one.__globals__[name] for name in names if isinstance(one.__globals__.get(name), FunctionType)]
     return found
+
+
+def is_mentioned(cls: type, name: str) -> bool:
+    """Whether a method of the model's own speaks of a parameter."""
+    return any(
+        name in names_in(value.__code__)
+        for base in cls.__mro__
+        if not base.__module__.startswith("conclave.language.")
+        for value in vars(base).values()
+        if isinstance(value, FunctionType)
+    )

@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
 from enum import Enum
 from itertools import permutations
+from types import FunctionType
 from typing import TYPE_CHECKING, Any, Generic, TypeVar
 
 from conclave.base.errors import ModelMistake
@@ -13,10 +15,11 @@ from conclave.language import types
 from conclave.language.counters import counters_in
 from conclave.language.domains import Bound, Domain, Of, declared, listed, packable
 from conclave.language.ever_sent import SaidType
-from conclave.language.expressions import evaluate
+from conclave.language.expressions import Expression, evaluate
+from conclave.language.names_read import is_mentioned, names_in
 from conclave.language.params import UNLIMITED
 from conclave.language.party import together
-from conclave.language.sizes import Size, room_of
+from conclave.language.sizes import Size, declarations, room_of
 
 K = TypeVar("K")
 T = TypeVar("T")
@@ -34,6 +37,19 @@ FIFO = Order.FIFO
 ANY = Order.ANY
 """Messages of one link overtake each other."""
 
+
+class _Unsaid(int):
+    """A default that can be told from the same number when an author writes it."""
+
+
+_TO_BE_FOUND = _Unsaid(1)
+"""The capacity of the first search, if the author gives none."""
+
+NO_FAULTS = {"order": FIFO, "losses": 0, "duplicates": 0}
+"""The arguments of a network that say what it does wrong, and their defaults."""
+
+SHARES_FAULTS = "__shares_faults__"
+"""Marks a class whose parameters of these names apply to networks that name no faults."""
 
 MOST_SAID = 1000
 """The most different messages on a link that forgets nothing: each is a step of its own."""
@@ -104,6 +120,7 @@ class Network(Domain["Network[K, T]"], Generic[K, T]):
     again. A link holds as many messages as it has to; if a ``capacity`` is given, a message more is a model error,
     and a full link duplicates nothing. At most ``losses`` messages get lost and ``duplicates``
     are delivered twice over a whole run (``UNLIMITED``: any number); both are steps of the environment.
+    In an ``Election`` whose networks name no faults, they have those of the election's parameters.
     On a FIFO link it is the next message that gets lost or doubled. In a model that says who is alive
     (``is_alive``), a message to a node that is down vanishes.
 
@@ -118,14 +135,14 @@ class Network(Domain["Network[K, T]"], Generic[K, T]):
         *others: Of[K],
         carries: Of[T],
         order: Order = FIFO,
-        capacity: Bound | None = None,
+        capacity: Bound | None = _TO_BE_FOUND,
         losses: Bound = 0,
         duplicates: Bound = 0,
     ) -> None:
         self.ends = tuple(listed(of, "the nodes of a Network") for of in (node, *others))
         self.carries = declared(carries)
         self.order = order
-        self.capacity = capacity
+        self.capacity = None if capacity is _TO_BE_FOUND else capacity
         self.losses = losses
         self.duplicates = duplicates
         self.initial = None
@@ -136,15 +153,16 @@ class Network(Domain["Network[K, T]"], Generic[K, T]):
         node = together(ends) if len(ends) > 1 else ends[0]
         if not node.is_scalar:
             raise ModelMistake(f"the nodes of a Network are {node}", "use a Range or an Enum")
-        order = evaluate(self.order, known, model)
+        order = self._fault("order", known, model)
         if not isinstance(order, Order):
             raise ModelMistake(f"order={order!r}", "write order=FIFO or order=ANY")
         carries = packable(self.carries.resolve(known, model), in_bag=order is ANY)
         numbers = []
         for name in ("capacity", "losses", "duplicates"):
-            number = evaluate(getattr(self, name), known, model)
-            if name == "capacity" and self.capacity is None:
-                number = 1
+            if name == "capacity":
+                number = _TO_BE_FOUND if self.capacity is None else evaluate(self.capacity, known, model)
+            else:
+                number = self._fault(name, known, model)
             least = 1 if name == "capacity" else UNLIMITED
             if not isinstance(number, int) or isinstance(number, bool) or number < least:
                 raise ModelMistake(
@@ -154,7 +172,9 @@ class Network(Domain["Network[K, T]"], Generic[K, T]):
         capacity, losses, duplicates = numbers
         links = Links(node, carries, order, capacity, losses, duplicates, ends if len(ends) > 1 else ())
         if not links.forgets_nothing:
-            size, room = room_of(model, self, "capacity", None if self.capacity is None else links.capacity, first=1)
+            size, room = room_of(
+                model, self, "capacity", None if self.capacity is None else links.capacity, int(_TO_BE_FOUND)
+            )
             links = replace(links, capacity=room, bound=size)
         if links.forgets_nothing and carries.size > MOST_SAID:
             raise ModelMistake(
@@ -166,6 +186,18 @@ class Network(Domain["Network[K, T]"], Generic[K, T]):
 
     def resolve(self, known: Mapping[str, Any], model: Any) -> types.Type:
         return self.links(known, model).type
+
+    @property
+    def names_faults(self) -> bool:
+        """Whether the author says anything of order, losses or duplicates, even that there are none."""
+        return any(name in self.keywords or getattr(self, name) is not none for name, none in NO_FAULTS.items())
+
+    def _fault(self, name: str, known: Mapping[str, Any], model: Any) -> Any:
+        """An argument about faults; the parameter of an election, if nothing else in the model gives it a meaning."""
+        value, none = known.get(name), NO_FAULTS[name]
+        if type(value) is type(none) and value != none and not self.names_faults and _is_shared(type(model), name):
+            return value
+        return evaluate(getattr(self, name), known, model)
 
     if TYPE_CHECKING:
 
@@ -180,3 +212,17 @@ class Network(Domain["Network[K, T]"], Generic[K, T]):
 
         def drop(self, source: K, target: K) -> None:
             """Lose everything on its way from ``source`` to ``target``."""
+
+
+def _is_shared(model: type, name: str) -> bool:
+    """Whether a parameter is left to the networks: none of them names a fault, and nothing else reads it."""
+    parts = [one for _, one in declarations(model)]
+    if not hasattr(model, SHARES_FAULTS) or any(isinstance(one, Network) and one.names_faults for one in parts):
+        return False
+    return not is_mentioned(model, name) and not any(_reads(said, name) for one in parts for said in vars(one).values())
+
+
+def _reads(argument: Any, name: str) -> bool:
+    if isinstance(argument, Expression):
+        return name in re.findall(r"\w+", argument.text)
+    return isinstance(argument, FunctionType) and name in names_in(argument.__code__)

@@ -15,6 +15,9 @@ from conclave.base.errors import ConclaveWarning, Position
 _KEPT = "__conclave_warnings__"
 """Where a model keeps its warnings: no name that a model could declare."""
 
+EMPTY_MODEL = "empty model"
+"""The kind of warning that nothing happens in a model, which makes its verdicts say little."""
+
 
 @dataclass(frozen=True)
 class ModelWarning:

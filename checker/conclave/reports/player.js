@@ -233,7 +233,7 @@ class Player {
     const wide = make("div", "wide");
     if (near.length) wide.append(table);
     for (const { row, cells, isIdle } of told) {
-      if (row.apart && isIdle) continue;
+      if (row.apart && isIdle && (this.step || !row.own)) continue;
       if (row.apart && under !== row.heads.join()) {
         under = row.heads.join();
         wide.append(table = this.table(row.heads, []));

@@ -42,6 +42,7 @@ class Row:
     """Some cells beside each other, each under its head; where there are no heads, a single one.
 
     apart: it stands in a table of its own, with all that have the same heads. budget: it only counts faults.
+    own: it is a variable of the algorithm, not of the environment.
     """
 
     name: str
@@ -49,6 +50,7 @@ class Row:
     cells: tuple[Cell, ...]
     apart: bool = False
     budget: bool = False
+    own: bool = False
 
     def texts(self, state: State) -> list[str]:
         """What a state holds there."""
@@ -68,7 +70,7 @@ class StateTable:
             if name not in model.networks and of.size > 1:
                 cell = Cell(printable(name), of, _item(number))
                 found = _of_nodes(cell, self.columns) if _is_by(of, nodes) else _of_all(cell)
-                rows.extend(replace(row, budget=name in budgets) for row in found)
+                rows.extend(replace(row, budget=name in budgets, own=_is_own(model, name)) for row in found)
         self.rows = sorted(rows, key=lambda row: (row.apart, row.budget, not row.heads))
 
     def cells(self, state: State) -> list[str]:
@@ -79,14 +81,19 @@ class StateTable:
         """What each cell is called: ``leader[2]``."""
         return [cell.place for row in self.rows for cell in row.cells]
 
-    def as_data(self, states: tuple[State, ...]) -> dict[str, Any]:
+    def as_data(self, states: tuple[State, ...], is_whole: bool = False) -> dict[str, Any]:
         """The table for the script of a page: the first state whole, of every other the cells that differ.
 
-        ``first`` are the first values of their types, which are shown faintly. What stays there is left out.
+        ``first`` are the first values of their types, which are shown faintly. What stays there is left out,
+        unless the table ``is_whole`` and it is the algorithm's own.
         """
         told: list[Any] = []
         last: list[str] = []
-        shown = [row for row in self.rows if any(row.texts(state) != row.texts(self.first) for state in states)]
+        shown = [
+            row
+            for row in self.rows
+            if (is_whole and row.own) or any(row.texts(state) != row.texts(self.first) for state in states)
+        ]
         for state in states:
             cells = [text for row in shown for text in row.texts(state)]
             told.append([[k, text] for k, text in enumerate(cells) if not last or last[k] != text])
@@ -98,10 +105,16 @@ class StateTable:
                 "first": row.texts(self.first),
                 "apart": row.apart,
                 "budget": row.budget,
+                "own": row.own,
             }
             for row in shown
         ]
         return {"columns": self.columns, "rows": rows, "states": told}
+
+
+def _is_own(model: Model, name: str) -> bool:
+    home = next((base for base in type(model).__mro__ if name in vars(base)), None)
+    return home is not None and not home.__module__.startswith("conclave.language.")
 
 
 def _is_by(of: Type, keys: Type | None) -> bool:

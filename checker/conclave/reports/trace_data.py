@@ -21,10 +21,11 @@ from conclave.runs.words import (
 )
 
 
-def trace_data(flow: Flow) -> dict[str, Any]:
+def trace_data(flow: Flow, is_whole: bool = False) -> dict[str, Any]:
     """The steps of a trace, its states, its messages, and the source that ran.
 
-    ``table``: see ``StateTable.as_data``. ``methods``: each once; a step names them by number, with its lines.
+    ``table``, ``is_whole``: see ``StateTable.as_data``. ``methods``: each once; a step names them by
+    number, with its lines.
     """
     trace = flow.trace
     model = trace.model
@@ -35,7 +36,7 @@ def trace_data(flow: Flow) -> dict[str, Any]:
         steps.append(_step_data(flow, step) | {"source": source})
     return {
         "steps": steps,
-        "table": StateTable(model).as_data(trace.states),
+        "table": StateTable(model).as_data(trace.states, is_whole),
         "messages": [
             {
                 "from": short_node_name(model, arrow.message.source),

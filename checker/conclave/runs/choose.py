@@ -19,7 +19,7 @@ from conclave.language.properties import (
     lemmas_of,
     temporal_of,
 )
-from conclave.runs.claims import claims_about_elections, not_claimed, plain
+from conclave.runs.claims import claims_about_elections, not_applicable, not_claimed, plain
 
 P = TypeVar("P", Property, TemporalProperty)
 
@@ -51,6 +51,8 @@ def choose(model: Model, names: Sequence[str] = ()) -> Chosen:
     unclaimed = not_claimed(type(model))
     left_out = {} if names else dict.fromkeys(unclaimed, "not claimed by the model")
     wanted = [_named(model, known, name) for name in names] or [name for name in known if name not in left_out]
+    lacking = {name: why for name, why in not_applicable(type(model)).items() if name in (*wanted, *left_out)}
+    wanted, left_out = [name for name in wanted if name not in lacking], left_out | lacking
     asked = []
     for one in temporal:
         if one.name in wanted:

@@ -27,6 +27,15 @@ def names_of_claims(of: type[Model]) -> list[str]:
     return [*(one.name for one in states), *(one.name for one in temporal)]
 
 
+def not_applicable(of: type[Model]) -> dict[str, str]:
+    """What cannot be asked of an election since it does not say whom nodes follow, each with that reason."""
+    if not issubclass(of, Election) or of.leader_of is not Election.leader_of:
+        return {}
+    from conclave.specs.election import ABOUT_FOLLOWERS
+
+    return dict.fromkeys(ABOUT_FOLLOWERS, "the model has no leader_of(i), which says whom a node follows")
+
+
 def not_claimed(of: type[Model]) -> list[str]:
     """What is claimed of other elections, but not of this one; ``ModelMistake`` where it claims what there is not."""
     if not issubclass(of, Election):
@@ -44,7 +53,8 @@ def not_claimed(of: type[Model]) -> list[str]:
                 f"claimed of elections is: {', '.join(known)}; properties of the model itself are asked anyway",
                 _place(of),
             )
-    return [name for name in known if (name in named) is isinstance(of.claims, AllBut)]
+    lacking = not_applicable(of)
+    return [name for name in known if (name in named) is isinstance(of.claims, AllBut) or name in lacking]
 
 
 def plain(name: str) -> str:

@@ -88,7 +88,7 @@ class Interpreter:
         model = self.model
         if rule.timing is Timing.TICK and self._holds_time(state):
             return None
-        obstacle = self._obstacle(state, step)
+        obstacle = self.obstacle(state, step)
         if isinstance(obstacle, Disabled):
             return None
         if obstacle is not None:
@@ -102,22 +102,22 @@ class Interpreter:
     def _is_possible(self, state: State, step: Step) -> bool:
         if self._rules[step.rule].timing is Timing.TICK and self._holds_time(state):
             return False
-        return type(self._obstacle(state, step)) is not Disabled
+        return type(self.obstacle(state, step)) is not Disabled
 
     def beyond(self, state: State) -> list[Step]:
         """Every step that leads out of ``state`` to where the model does not go (see ``within``)."""
-        return [step for step in self.steps(state) if isinstance(self._obstacle(state, step), Beyond)]
+        return [step for step in self.steps(state) if isinstance(self.obstacle(state, step), Beyond)]
 
     def is_at_horizon(self, state: State) -> bool:
         """Whether some step leads out of ``state`` to where the model does not go (see ``within``)."""
-        return any(isinstance(self._obstacle(state, step), Beyond) for step in self.steps(state))
+        return any(isinstance(self.obstacle(state, step), Beyond) for step in self.steps(state))
 
     def _holds_time(self, state: State) -> bool:
         """Whether a step is possible that time does not overtake, be it one that goes wrong or beyond the horizon."""
         prompt = [rule for rule in self.model.rules if rule.timing is Timing.PROMPT]
-        return any(type(self._obstacle(state, step)) is not Disabled for step in self.steps(state, prompt))
+        return any(type(self.obstacle(state, step)) is not Disabled for step in self.steps(state, prompt))
 
-    def _obstacle(self, state: State, step: Step) -> Exception | None:
+    def obstacle(self, state: State, step: Step) -> Exception | None:
         """Why a step cannot be taken: a condition, the horizon, or a fault; the model is left as it is after the step.
 
         Conditions count wherever they stand: also behind a bound that the step passes, or an assertion that fails.

@@ -44,7 +44,9 @@ def test_an_empty_reason_fails_unless_it_is_expected(tmp_path: Path) -> None:
     (checked,) = check(write(tmp_path, text + 'vacuous = ["answered", "fills"]\n'))
     assert checked.as_expected
     (checked,) = check(write(tmp_path, text + 'vacuous = ["answered", "fills", "stays_full"]\n'))
-    assert differences(checked) == ["stays full: expected to say nothing, found that it says something"]
+    assert differences(checked) == [
+        "stays full: expected holds vacuously, found that it is not vacuous; remove it from vacuous"
+    ]
 
 
 def test_a_property_that_is_not_asked_cannot_be_expected(tmp_path: Path) -> None:

@@ -211,7 +211,8 @@ def _view(model: Election) -> Iterator[Atom]:
         yield _atom(f"{i} is up", _is_up, i)
         yield _atom(f"{i} leads", _leads, i)
         for j in nodes:
-            yield _atom(f"{i} follows {j}", _follows, i, j)
+            if type(model).leader_of is not Election.leader_of:
+                yield _atom(f"{i} follows {j}", _follows, i, j)
             if i < j:
                 yield _atom(f"{i} and {j} lead in one term", _lead_together, i, j)
 

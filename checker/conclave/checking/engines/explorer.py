@@ -59,6 +59,7 @@ class ExplorerEngine(Engine):
     options = (EXHAUSTIVE, NO_SYMMETRY, BOUNDS, CHANCES, UNTIL, UMB, DISK, CHECKPOINT, CHECKPOINT_EVERY, CLUSTER)
 
     def answer(self, request: Request) -> Run:
+        from conclave.checking.draft_hints import hints, warn_of_emptiness
         from conclave.checking.state_verdicts import violation_of
         from conclave.compiler.checks import never_asked
         from conclave.search.exploration import explore
@@ -91,6 +92,7 @@ class ExplorerEngine(Engine):
                 from conclave.checking.run_verdicts import with_runs
 
                 run = with_runs(exploration, run, bounds, _chances(request) if chances else None)
+            warn_of_emptiness(exploration)
             is_done = exploration.is_over and not run.interrupted
         finally:
             if exploration.long is not None:
@@ -100,7 +102,7 @@ class ExplorerEngine(Engine):
         return replace(
             run,
             figures=replace(run.figures, total=request.deadline.elapsed),
-            notes=(*run.notes, *_notes_of(exploration)),
+            notes=(*run.notes, *hints(run), *_notes_of(exploration)),
             left_out={**run.left_out, **chosen.left_out, **forgotten},
         )
 

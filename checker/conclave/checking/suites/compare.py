@@ -90,9 +90,9 @@ def compare(configuration: Configuration, run: Run, selected: Sequence[str] = ()
             )
         if verdict.vacuous and name not in configuration.vacuous and not _was_recorded(configuration, run, verdict):
             remedy = f'if that is fine, write vacuous = ["{name}"]'
-            differences.append(Difference(name, "to say something", f"that it does not: {verdict.vacuous}; {remedy}"))
+            differences.append(Difference(name, "holds", f"that it holds only vacuously: {verdict.vacuous}; {remedy}"))
         if not verdict.vacuous and name in configuration.vacuous and verdict.outcome is Outcome.HOLDS:
-            differences.append(Difference(name, "to say nothing", "that it says something"))
+            differences.append(Difference(name, "holds vacuously", "that it is not vacuous; remove it from vacuous"))
     if run.figures is not None and run.figures.complete:
         for size in SIZES:
             recorded = configuration.sizes.get(size)

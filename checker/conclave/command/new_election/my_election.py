@@ -33,9 +33,7 @@ class MyElection(Election):
 
     heard = Map(Election.Node, Set(Election.Node))
     leader = Map(Election.Node, Optional(Election.Node))
-    net = Network(
-        Election.Node, carries=Kind, order=Election.order, losses=Election.losses, duplicates=Election.duplicates
-    )
+    net = Network(Election.Node, carries=Kind)
 
     @rule(i=Election.Node)
     def call(self, i: int) -> None:

@@ -198,7 +198,7 @@ class _Comparison:
             return
         self._done[rule.name, False] = self._done.get((rule.name, False), 0) + 1
         if coded.allows(instance, instance.arguments(coded.step, one.arguments), tables):
-            obstacle = self._interpreter._obstacle(point.state, one)
+            obstacle = self._interpreter.obstacle(point.state, one)
             if type(obstacle) is Disabled:  # a proof need not end at the horizon
                 place = place_in(obstacle) or rule.position
                 raise Wrong(f"{one} with n={instance.nodes} is not possible, but its formula says that it is", place)

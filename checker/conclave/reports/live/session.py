@@ -91,7 +91,7 @@ class Session:
             flow = flow_of(trace)
             ending, room = self._ending(trace), asked.get("room")
             drawing = draw(flow, ending, ending.startswith("✗"), room=room if isinstance(room, int) else WIDE)
-            return {"picture": f"{drawing.head}{drawing.body}", "data": trace_data(flow)}
+            return {"picture": f"{drawing.head}{drawing.body}", "data": trace_data(flow, is_whole=True)}
 
     def next(self, asked: Mapping[str, Any]) -> dict[str, Any]:
         """What can happen after a run, what is true there, and how far the next election is by a glance."""

@@ -39,7 +39,7 @@ function endingOf(run) {
 }
 function tableOf({ states, bases }) {
   const texts = states.map((state, k) => tableTexts(valuesOf(state, bases[k])));
-  const shown = about.rows.map((_, r) => r).filter((r) => texts.some((all) => all[r].join("\0") !== about.rows[r].first.join("\0")));
+  const shown = about.rows.map((_, r) => r).filter((r) => about.rows[r].own || texts.some((all) => all[r].join("\0") !== about.rows[r].first.join("\0")));
   let last = [];
   return {
     columns: about.columns,

@@ -1,0 +1,156 @@
+"""What first drafts of a model often get wrong, told from what a search has found."""
+
+from __future__ import annotations
+
+import ast
+import linecache
+import re
+from collections.abc import Iterator
+from types import FrameType, TracebackType
+from typing import Any
+
+from conclave.base.errors import Disabled, ModelFault
+from conclave.language import types
+from conclave.language.election import Election
+from conclave.language.model import Model, State
+from conclave.language.rules import RuleKind
+from conclave.language.source_places import SHIPPED, is_environment, is_tool, place_of_class, position_of
+from conclave.language.warnings import EMPTY_MODEL, ModelWarning, warn
+from conclave.runs.interpreter import Interpreter
+from conclave.runs.real_numbers import with_real_numbers
+from conclave.runs.trace import Trace
+from conclave.runs.verdict import Run
+from conclave.search.exploration import Exploration
+
+_ABOUT_PROGRESS = ("no stuck state", "agreement", "termination", "recovery", "no dead end")
+_TERM = re.compile(r"term|epoch|ballot|round|view|generation|era\b|token|version", re.IGNORECASE)
+_SAMPLE = 30
+"""So many states are tried by the interpreter before all are looked at for a leader."""
+
+
+def warn_of_emptiness(exploration: Exploration) -> None:
+    """Warn if the verdicts are about a model in which nothing happens."""
+    model, search = exploration.model, exploration.search
+    if not exploration.is_complete or type(model).__module__.startswith("conclave."):
+        return
+    if search.states == 1:
+        what = "no step is enabled in it" if search.terminal_states else "no step changes it"
+        remedy = "check the guards and the initial values; a variable starts with the first value of its type"
+        problem = f"the model has only one state: {what}"
+        warn(model, ModelWarning(EMPTY_MODEL, problem, remedy, place_of_class(type(model))))
+    elif isinstance(model, Election) and _nobody_leads(exploration):
+        remedy = "check is_leader, and the guards of the steps that make a leader"
+        place = position_of(type(model).is_leader)
+        warn(model, ModelWarning(EMPTY_MODEL, "no node leads in any reachable state", remedy, place))
+
+
+def _nobody_leads(exploration: Exploration) -> bool:
+    import numpy as np
+
+    from conclave.search.memory.state_graph import evaluate
+    from conclave.specs.election import elected
+
+    search, interpreter = exploration.search, Interpreter(exploration.model)
+    if not exploration.has_numbers or type(exploration.model).is_leader is Election.is_leader:  # type: ignore[attr-defined]
+        return False
+    last = (search.representatives or search.states) - 1
+    try:
+        sample = dict.fromkeys(last * k // _SAMPLE for k in range(_SAMPLE, -1, -1))
+        if any(interpreter.evaluate(elected, exploration.state(number)) for number in sample):
+            return False
+    except ModelFault:
+        return False
+    leads = exploration.system.compile_predicate("elected", elected)
+    prover = getattr(search, "prover", None)
+    if prover is not None and not all(prover.becomes(leads, leads, to) for to in prover.proved):
+        return False
+    address = exploration.native.predicates_address([leads])
+    return not np.any(evaluate(search.all_in_memory, address, exploration.request.threads))
+
+
+def hints(run: Run) -> Iterator[str]:
+    """Violations that may be due to something that the author has not told Conclave."""
+    model, violated = run.model, run.violated
+    if not isinstance(model, Election) or type(model).__module__.startswith("conclave."):
+        return
+    two = violated.get("uniqueness")
+    if two is not None and two.trace is not None and type(model).term_of is Election.term_of:
+        yield from _terms_differ(with_real_numbers(two.trace))
+    traces = (violated[name].trace for name in _ABOUT_PROGRESS if name in violated)
+    found = (hint for trace in traces if trace is not None for hint in _bounds_as_guards(model, trace.states[-1]))
+    if hint := next(found, ""):
+        yield hint
+
+
+def _terms_differ(trace: Trace) -> Iterator[str]:
+    model: Any = trace.model
+    model.load(trace.states[-1])
+    leaders = [i for i in model.Node if model.is_alive(i) and model.is_leader(i)]
+    for (name, of), value in zip(model.variables.items(), trace.states[-1], strict=True):
+        if not isinstance(of, types.MapType) or of.keys != tuple(model.Node):
+            continue
+        parts = [(f"{name}[i]", of.of, [value[i] for i in leaders])]
+        if isinstance(of.of, types.RecordType):
+            fields = enumerate(of.of.fields)
+            parts = [(f"{name}[i].{field}", part, [value[i][k] for i in leaders]) for k, (field, part) in fields]
+        for place, part, held in parts:
+            is_term = isinstance(part, types.CounterType) or (isinstance(part, types.IntType) and _TERM.search(place))
+            if is_term and len(set(held)) == len(held):
+                yield (
+                    f"the leaders that violate uniqueness differ in {place} ({' and '.join(map(str, held))}). If "
+                    f"leaders of different terms may coexist, write def term_of(self, i): return self.{place}"
+                )
+                return
+
+
+def _bounds_as_guards(model: Model, state: State) -> Iterator[str]:
+    """Steps that only a guard like ``term < max_term`` disables in a state."""
+    interpreter = Interpreter(model)
+    for step in interpreter.steps(state, [rule for rule in model.rules if rule.kind is not RuleKind.FAULT]):
+        obstacle = interpreter.obstacle(state, step)
+        frame, line = _authors_frame(obstacle.__traceback__) if type(obstacle) is Disabled else (None, 0)
+        if frame is not None and (bound := _only_false_bound(model, frame, line)):
+            yield (
+                f"at the end of the counterexample, {step} is disabled only by {bound} (line {line}). If that is a "
+                f"bound of the model and not a part of the algorithm, move it out of when(...) into within({bound})"
+            )
+
+
+def _authors_frame(traceback: TracebackType | None) -> tuple[FrameType | None, int]:
+    found: tuple[FrameType | None, int] = None, 0
+    while traceback is not None:
+        file = traceback.tb_frame.f_code.co_filename
+        if not is_tool(file):
+            is_own = not is_environment(file) and not file.startswith(SHIPPED)
+            found = (traceback.tb_frame if is_own else None), traceback.tb_lineno
+        traceback = traceback.tb_next
+    return found
+
+
+def _only_false_bound(model: Model, frame: FrameType, line: int) -> str:
+    """The one false part of the guard in a line, if it compares a number that the method increases with a constant."""
+    try:
+        tree = ast.parse("".join(linecache.getlines(frame.f_code.co_filename, frame.f_globals)))
+        method = [one for one in ast.walk(tree) if isinstance(one, ast.FunctionDef) and _spans(one, line)][-1]
+        calls = (one for one in ast.walk(method) if isinstance(one, ast.Call) and ast.unparse(one.func) == "when")
+        guard = next(one for one in calls if _spans(one, line)).args[0]
+        parts = guard.values if isinstance(guard, ast.BoolOp) and isinstance(guard.op, ast.And) else [guard]
+        names = {**frame.f_globals, **frame.f_locals}
+        [false] = [part for part in parts if not eval(ast.unparse(part), names)]
+    except Exception:  # no source, several false parts, or one that makes no sense without those before it
+        return ""
+    match false:
+        case ast.Compare(number, [ast.Lt() | ast.LtE() | ast.NotEq()], [limit]) | ast.Compare(
+            limit, [ast.Gt() | ast.GtE()], [number]
+        ):
+            counted = ast.unparse(number.left if isinstance(number, ast.BinOp) else number)
+            sums = [one.left for one in ast.walk(method) if isinstance(one, ast.BinOp) and isinstance(one.op, ast.Add)]
+            sums += [one.target for one in ast.walk(method) if isinstance(one, ast.AugAssign)]
+            reads = {one.attr for one in ast.walk(limit) if isinstance(one, ast.Attribute)}
+            if counted in map(ast.unparse, sums) and not reads & model.variables.keys():
+                return ast.unparse(false)
+    return ""
+
+
+def _spans(node: ast.stmt | ast.expr, line: int) -> bool:
+    return node.lineno <= line <= (node.end_lineno or line)
