@@ -98,6 +98,7 @@ class _Beside:
         if self._gone and self._has_more:
             raise _Differs(f"the model has no variable {self._gone[0]}")
         self._typed = simplified(z3.And(encoding.well_typed, *fixed))
+        self._fixed_after = [encoding.at(one, self.after) for one in fixed]
         self.invariant = z3.And(said, self._typed) if own else said
 
     def demand_same(self) -> None:
@@ -109,7 +110,7 @@ class _Beside:
             steps[_kind_of(name)][0].append(self._term(step))
         for instance in encoding.instances:
             steps[_kind_of(name_of(self._goal, instance))][1].append(encoding.relation(instance, self.after))
-        inside = z3.And(self._term(stored.invariant), self._typed)
+        inside = z3.And(self._term(stored.invariant), self._typed, *self._fixed_after)
         for name, (theirs, ours) in steps.items():
             self._demand_equal(name, z3.Or(theirs), z3.Or(ours), inside)
         # Outside of the invariant, compilers may differ in which steps go wrong, and versions at the horizon.
