@@ -19,6 +19,7 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Any, cast
 
+from conclave.base.cores import usable_cores
 from conclave.base.deadline import Deadline
 from conclave.base.errors import ConclaveError
 from conclave.base.parent import end_with_parent
@@ -38,8 +39,7 @@ LEAST_MEMORY = 256 << 20
 
 def has_room() -> bool:
     """Whether there is a core for a second engine."""
-    cores = len(os.sched_getaffinity(0)) if hasattr(os, "sched_getaffinity") else os.cpu_count() or 1
-    return cores > 1
+    return usable_cores() > 1
 
 
 @dataclass(frozen=True)

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import argparse
 import json
-import os
 import re
 import sys
 import time
@@ -12,6 +11,7 @@ from collections.abc import Iterator, Sequence
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
+from conclave.base.cores import usable_cores
 from conclave.base.errors import UsageError
 from conclave.checking.engine import EXPLORER, engines
 from conclave.command.common import DIFFERENT, EXPECTED, MISTAKE, add_cluster
@@ -84,7 +84,7 @@ def run(chosen: argparse.Namespace) -> int:
     demand_properties(configurations, chosen.property)
     if chosen.cluster and chosen.processes:
         raise UsageError("a cluster checks as many configurations at once as it has processors: leave --processes out")
-    processes = min(chosen.processes or os.cpu_count() or 1, len(configurations))
+    processes = min(chosen.processes or usable_cores(), len(configurations))
     plan = Plan(
         parse_memory(chosen.memory) if chosen.memory else 0 if chosen.cluster else default_memory(),
         tuple(chosen.property),

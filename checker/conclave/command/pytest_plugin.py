@@ -87,12 +87,13 @@ class ConfigurationTest(pytest.Item):
 
     def runtest(self) -> None:
         """Check it, with this process's share of the cores and the memory."""
+        from conclave.base.cores import usable_cores
         from conclave.checking.suites.check_suites import Plan, check_one
         from conclave.language.warnings import issue
         from conclave.runs.memory_limit import default_memory
 
         workers = int(os.environ.get("PYTEST_XDIST_WORKER_COUNT", "1"))
-        threads = max(1, (os.cpu_count() or 1) // workers)
+        threads = max(1, usable_cores() // workers)
         checked = check_one(self.configuration, Plan(default_memory() // workers, threads=threads))
         if checked.interrupted:
             raise KeyboardInterrupt

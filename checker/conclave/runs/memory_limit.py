@@ -7,8 +7,9 @@ import re
 import resource
 from collections.abc import Iterator
 from contextlib import suppress
-from pathlib import Path, PurePosixPath
+from pathlib import Path
 
+from conclave.base.cores import control_groups
 from conclave.base.errors import UsageError
 
 _UNITS = {"": 1 << 20, "k": 1 << 10, "m": 1 << 20, "g": 1 << 30, "t": 1 << 40}
@@ -45,8 +46,11 @@ def more_memory() -> str:
 _SEVERAL = 16
 """Address space that a search takes for each byte of its limit: it reserves room for what might be needed."""
 
-_GROUP_FILES = (("memory.max", "memory.current"), ("memory.limit_in_bytes", "memory.usage_in_bytes"))
-"""Of a control group, version 2 and 1: its limit, and what it uses."""
+_GROUP_FILES = (
+    ("memory.max", "memory.current", "inactive_file"),
+    ("memory.limit_in_bytes", "memory.usage_in_bytes", "total_inactive_file"),
+)
+"""Of a control group, version 2 and 1: its limit, what it uses with the groups within, and the cache among that."""
 
 
 def free_memory(root: Path = Path("/")) -> int:
@@ -75,23 +79,12 @@ def _free_in_machine(root: Path) -> int:
 
 def _free_in_groups(root: Path) -> Iterator[int]:
     """What is free in each control group that this process is in, and in those around it."""
-    for group in _groups(root):
-        for limit, usage in _GROUP_FILES:
+    for group in control_groups("memory", root):
+        for limit, usage, cached in _GROUP_FILES:
             with suppress(OSError, ValueError):  # there is no such group, or no limit
                 most = int((group / limit).read_text())
-                cache = _in_table(group / "memory.stat", "inactive_file", unit=1)  # given up when memory is short
+                cache = _in_table(group / "memory.stat", cached, unit=1)  # given up when memory is short
                 yield most - max(0, int((group / usage).read_text()) - cache)
-
-
-def _groups(root: Path) -> Iterator[Path]:
-    """The folders of these groups. In a container, the outermost one may stand for that of the process."""
-    with suppress(OSError):
-        for line in (root / "proc/self/cgroup").read_text().splitlines():
-            _, kinds, own = line.split(":", 2)
-            if kinds in ("", "memory"):
-                top = root / "sys/fs/cgroup" / kinds
-                path = PurePosixPath(own.lstrip("/"))
-                yield from (top / part for part in (path, *path.parents))
 
 
 def _in_table(path: Path, name: str, unit: int = 1 << 10) -> int:

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import hashlib
-import os
 import time
 from collections.abc import Iterator, Mapping, Sequence
 from concurrent.futures import Future, ProcessPoolExecutor, wait
@@ -16,6 +15,7 @@ from typing import TYPE_CHECKING, Any, TypeVar
 
 import numpy as np
 
+from conclave.base.cores import usable_cores
 from conclave.base.deadline import Deadline, GaveUp, time_limit, uninterrupted
 from conclave.base.errors import ModelMistake, UsageError
 from conclave.base.sent_files import here
@@ -140,7 +140,7 @@ def _can_be(name: str, parameters: Mapping[str, Any]) -> bool:
 def _workers(cluster: str) -> AbstractContextManager[ProcessPoolExecutor | Machines]:
     """What work is submitted to."""
     if not cluster:
-        return processes_for(os.cpu_count() or 1)
+        return processes_for(usable_cores())
     from conclave.base.machines import machines
 
     return machines(cluster, files_read())

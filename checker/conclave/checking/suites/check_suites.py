@@ -12,6 +12,7 @@ from concurrent.futures.process import BrokenProcessPool
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass, replace
 
+from conclave.base.cores import usable_cores
 from conclave.base.deadline import uninterrupted
 from conclave.base.errors import ConclaveError, ModelMistake, UsageError
 from conclave.base.parent import end_with_parent
@@ -106,7 +107,7 @@ def check_all(configurations: Sequence[Configuration], plan: Plan, processes: in
     if plan.cluster:
         yield from _check_on_cluster(configurations, plan)
         return
-    count = min(processes or os.cpu_count() or 1, len(configurations))
+    count = min(processes or usable_cores(), len(configurations))
     if count <= 1:
         for left, one in zip(range(len(configurations) - 1, -1, -1), configurations, strict=True):
             checked = check_one(one, plan)

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import os
 import sys
 from collections import deque
 from collections.abc import Callable, Iterator, Sequence
@@ -13,6 +12,7 @@ from typing import Any, TypeVar
 import numpy as np
 from numpy.typing import NDArray
 
+from conclave.base.cores import usable_cores
 from conclave.native.kernels import structs
 from conclave.search.memory.memory_search import MemorySearch
 from conclave.search.memory.scratch import Scratch
@@ -176,7 +176,7 @@ def _in_order(
     search: MemorySearch, work: Callable[[Scratch, Sequence[_Part]], T], threads: int | None, levels: int | None = None
 ) -> Iterator[tuple[Sequence[_Part], T]]:
     """What ``work`` makes of the states, in the order of their numbers, by several threads."""
-    count = min(threads or os.cpu_count() or 1, -(-search.states // _CHUNK))
+    count = min(threads or usable_cores(), -(-search.states // _CHUNK))
     search.control.threads = max(count, 1)
     search.tree.grow(
         (search.fanout + structs.LOOK_UPS) * max(count, 1), sys.maxsize, is_named=False
