@@ -20,7 +20,7 @@ _LOOK = 0.05
 """Seconds between two looks at the deadlines."""
 
 
-def command_for(function: Callable[[], None], memory: int | None = None) -> list[str]:
+def command_for(function: Callable[[], None], memory: int | None = None, may_outlive: bool = False) -> list[str]:
     """The command of a process that calls a function of Conclave, and ends with this one or beyond ``memory`` bytes.
 
     It imports nothing from the working directory, where a user's ``random.py`` may lie.
@@ -28,9 +28,10 @@ def command_for(function: Callable[[], None], memory: int | None = None) -> list
     here = os.path.realpath(os.curdir) if os.path.exists(os.curdir) else ""
     path = [one for one in sys.path if one and os.path.realpath(one) != here]
     path.append(str(Path(__file__).parents[2]))
+    watch = f"from {end_with_parent.__module__} import end_with_parent; end_with_parent({os.getpid()}, {memory})"
     lines = (
         f"import sys; sys.path[:] = {path!r}",
-        f"from {end_with_parent.__module__} import end_with_parent; end_with_parent({os.getpid()}, {memory})",
+        "pass" if may_outlive else watch,
         f"from {function.__module__} import {function.__name__} as work; work()",
     )
     return [sys.executable, "-c", "; ".join(lines)]

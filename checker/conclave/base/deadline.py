@@ -59,6 +59,13 @@ class Deadline:
         """Seconds that are left, 0 at least; None for any time."""
         return None if self.seconds is None else max(0.0, self.seconds - self.elapsed)
 
+    @contextmanager
+    def paused(self) -> Iterator[None]:
+        """The time that the block takes does not count; no ``time_limit`` may be in force."""
+        begun = time.perf_counter()
+        yield
+        self.started += time.perf_counter() - begun
+
     def check_time(self) -> None:
         """Raises ``GaveUp`` when the time is up, ``Interrupted`` when somebody has interrupted the work."""
         if self.is_interrupted:

@@ -56,11 +56,15 @@ def check(
     from conclave.checking.simplify_counterexample import retold
     from conclave.checking.sizing import with_needed_sizes
     from conclave.language.warnings import issue
+    from conclave.native.kernels.load_kernels import load_kernels
     from conclave.reports import notebook  # noqa: F401 - draws what is returned
     from conclave.runs.memory_limit import default_memory, parse_memory
     from conclave.runs.request import Request
 
     deadline = Deadline(seconds)
+    if deadline.seconds is not None:
+        with deadline.paused():
+            load_kernels()
     name, kind = _found(model)
     if "property" in parameters.keys() - kind.declared_parameters.keys():  # as the option of the command is called
         raise UsageError(f"write properties={parameters['property']!r}")

@@ -116,7 +116,7 @@ def watching(quiet: bool = False, everything: bool = False, diagram: bool = Fals
 
 
 def load_kernels(quiet: bool) -> None:
-    """Load the search, and say so where it has to be compiled first."""
+    """Load the search, and say so if its code cannot be kept."""
     from conclave.native.kernels.load_kernels import load_kernels
 
     load_kernels(None if quiet else lambda words: print(f"conclave: {words}", file=sys.stderr, flush=True))

@@ -102,7 +102,8 @@ def run(chosen: argparse.Namespace) -> int:
             bound = bind(model, parse_parameters(model, chosen.parameters))
     except GaveUp as problem:
         raise UsageError(f"{problem}, while {chosen.model} was being loaded; give more with --seconds") from None
-    load_kernels(quiet=chosen.json)
+    with deadline.paused():
+        load_kernels(quiet=chosen.json)
     with watching(quiet=chosen.json, everything=chosen.all, diagram=chosen.diagram) as live:
         request = Request(
             bound,

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import ctypes
 import subprocess
 import sys
 import tempfile
@@ -9,8 +10,10 @@ from pathlib import Path
 
 import pytest
 
+from conclave import check
 from conclave.base.cache import read_kept
 from conclave.native.kernels import load_kernels as library
+from conclave.native.kernels.optimizer import Optimizer
 from tests.native.kernels.another_processor import ARM_ELF, another_processor
 
 
@@ -23,30 +26,54 @@ def unloaded(tmp_path_factory: pytest.TempPathFactory, monkeypatch: pytest.Monke
 
 @pytest.fixture(scope="module")
 def code() -> bytes:
-    """What other tests have loaded most often; to compile it takes seconds."""
-    library.load_kernels()
-    return read_kept(library.cached()) or library.compile_kernels()
+    """Unoptimized: to optimize it takes seconds."""
+    return library.compile_kernels(optimized=False)
 
 
 def test_compiled_once(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, code: bytes) -> None:
     monkeypatch.setenv("CONCLAVE_CACHE_DIR", str(tmp_path / "a" / "b"))
     compiled = []
-    monkeypatch.setattr(library, "compile_kernels", lambda: compiled.append(1) or code)
-    said: list[str] = []
-    library.load_kernels(said.append)
-    assert len(said) == 1 and "once" in said[0]
-    assert [path.name for path in library.cached().parent.iterdir()] == [library.cached().name]
-    monkeypatch.setattr(library, "_loaded", [])
-    library.load_kernels(said.append)
-    assert len(said) == len(compiled) == 1
+    monkeypatch.setattr(library, "compile_kernels", lambda optimized: compiled.append(optimized) or code)
+    for _ in range(2):
+        monkeypatch.setattr(library, "_loaded", [])
+        library.load_kernels().rename(0, 8, 0, 0, 0, 8)
+    assert compiled == [False]
+    assert len(list(library.cached().parent.iterdir())) == 1, "little work starts no optimizer"
+
+
+def test_a_search_changes_over_to_better_code(monkeypatch: pytest.MonkeyPatch, code: bytes) -> None:
+    """Bully has 862 states with three nodes, whichever code finds them."""
+    answers = iter([None, None, code])
+    kernels = library.Kernels(code, lambda: next(answers))
+    slot = ctypes.c_int64.from_address(kernels.slot("run"))
+    first = slot.value
+    monkeypatch.setattr(library, "WORTH_OPTIMIZING", 0.0)
+    monkeypatch.setattr(library, "_loaded", [kernels])
+    assert check("bully", n=3, engine="explorer").figures.states == 862
+    assert first != slot.value == kernels.address("run")
+
+
+@pytest.mark.full
+def test_one_process_optimizes_for_all(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setenv("CONCLAVE_CACHE_DIR", str(tmp_path))
+    one, other = (Optimizer(library.cached(), library._keep_optimized, here=None) for _ in range(2))
+    assert one.code() is None and other.code() is None
+    assert other._process is None
+    one._process.wait()
+    assert one.code() == other.code() == read_kept(library.cached()) is not None
+
+
+def test_without_a_cache_the_search_optimizes_by_itself(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setenv("CONCLAVE_CACHE_DIR", str(tmp_path / "missing"))
+    assert Optimizer(library.cached(), work=None, here=lambda: b"code").code() == b"code"
 
 
 @pytest.mark.parametrize("damage", ["cut", "changed", "empty", "foreign"])
 def test_damage_is_noticed(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, code: bytes, damage: str) -> None:
     monkeypatch.setenv("CONCLAVE_CACHE_DIR", str(tmp_path))
-    monkeypatch.setattr(library, "compile_kernels", lambda: code)
+    monkeypatch.setattr(library, "compile_kernels", lambda optimized: code)
     library.load_kernels()
-    path = library.cached()
+    (path,) = tmp_path.iterdir()
     content = path.read_bytes()
     path.write_bytes(
         {
@@ -57,16 +84,14 @@ def test_damage_is_noticed(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, code
         }[damage]
     )
     monkeypatch.setattr(library, "_loaded", [])
-    said: list[str] = []
-    library.load_kernels(said.append)
-    assert len(said) == 1
+    library.load_kernels()
     assert path.read_bytes() == content
 
 
 def test_no_directory_for_the_cache(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, code: bytes) -> None:
     (tmp_path / "file").write_text("not a directory")
     monkeypatch.setenv("CONCLAVE_CACHE_DIR", str(tmp_path / "file" / "below"))
-    monkeypatch.setattr(library, "compile_kernels", lambda: code)
+    monkeypatch.setattr(library, "compile_kernels", lambda optimized: code)
     for _ in range(2):
         monkeypatch.setattr(library, "_loaded", [])
         assert library.load_kernels().rename(0, 8, 0, 0, 0, 8) == 0

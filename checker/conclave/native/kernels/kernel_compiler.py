@@ -7,10 +7,10 @@ take a quarter of a second of every start; loading compiled kernels takes millis
 from __future__ import annotations
 
 import ast
-import inspect
-import textwrap
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
+from functools import cache
+from pathlib import Path
 from typing import Any
 
 from conclave.native.kernels import kernel_machine
@@ -92,7 +92,7 @@ class Signature:
 
 def _signature(function: Callable[..., Any]) -> Signature:
     hints = function.__annotations__
-    names = list(inspect.signature(function).parameters)
+    names = function.__code__.co_varnames[: function.__code__.co_argcount]
     result = hints["return"]
     if result == "None":
         results: tuple[str, ...] = ()
@@ -113,6 +113,17 @@ def assembly(chosen: Sequence[Kernel]) -> str:
     return kernel_machine.DECLARATIONS + "\n".join(parts)
 
 
+@cache
+def _definitions(file: str) -> dict[int, ast.FunctionDef]:
+    """The functions of a file, at any depth, by their first line."""
+    found, waiting = {}, list(ast.parse(Path(file).read_bytes()).body)
+    for node in waiting:
+        if isinstance(node, ast.FunctionDef):
+            found[min(one.lineno for one in (node, *node.decorator_list))] = node
+        waiting += getattr(node, "body", ())
+    return found
+
+
 class _Translator:
     """One kernel being translated."""
 
@@ -128,8 +139,8 @@ class _Translator:
 
     def text(self) -> str:
         """The kernel as LLVM assembly."""
-        tree = ast.parse(textwrap.dedent(inspect.getsource(self.function))).body[0]
-        assert isinstance(tree, ast.FunctionDef)
+        code = self.function.__code__
+        tree = _definitions(code.co_filename)[code.co_firstlineno]
         arguments = []
         for argument, kind in zip(tree.args.args, self.signature.arguments, strict=True):
             arguments.append(f"{_llvm(kind)} %{argument.arg}")
