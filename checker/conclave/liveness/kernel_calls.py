@@ -11,6 +11,7 @@ from typing import Any
 import numpy as np
 from numpy.typing import NDArray
 
+from conclave.base.waiting import result_of
 from conclave.native.kernels.kernel_language import arrays
 from conclave.native.kernels.load_kernels import load_kernels
 
@@ -21,8 +22,9 @@ LARGE = 1 << 25
 def call(kernel: Callable[..., int], *arguments: NDArray[Any] | int) -> int:
     """Run the machine code of a kernel on arrays and numbers; what it returns.
 
-    Where that may take long, a thread of its own does it, so that Ctrl-C is answered at once; what it has begun it then
-    ends on its own. Raises ``TypeError`` for an array that is not of the kind that the kernel declares, or has gaps.
+    Where that may take long, a thread of its own does it, so that Ctrl-C and deadlines are heeded; what it has begun it
+    then ends on its own. Raises ``TypeError`` for an array that is not of the kind that the kernel declares, or has
+    gaps.
     """
     given, size = [], 0
     for width, argument in zip(_widths(kernel), arguments, strict=True):
@@ -35,7 +37,7 @@ def call(kernel: Callable[..., int], *arguments: NDArray[Any] | int) -> int:
         given.append(argument.ctypes.data)
         size += argument.nbytes
     native: Callable[..., int] = getattr(load_kernels(), kernel.__name__)
-    if size < LARGE or threading.current_thread() is not threading.main_thread():
+    if size < LARGE:
         return native(*given)
     return _in_a_thread(native, given, arguments)
 
@@ -51,7 +53,7 @@ def _in_a_thread(native: Callable[..., int], given: list[int], arguments: object
             outcome.set_exception(problem)
 
     threading.Thread(target=work, args=(arguments,), name=native.__name__, daemon=True).start()
-    return outcome.result()
+    return result_of(outcome)
 
 
 @cache

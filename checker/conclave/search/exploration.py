@@ -170,9 +170,8 @@ def explore(
     if persistence is not None:
         working = long = persistence.begin(request, properties, native, problem, footprints, decided_after)
     else:
-        working = problem.search(request.memory, request.threads, footprints, decided_after)
-        if may_reduce:
-            working = AlikeSearch(request, native, problem, working.current, decided_after)
+        begin = partial(problem.search, request.memory, request.threads, footprints, decided_after)
+        working = AlikeSearch(request, native, problem, begin, decided_after) if may_reduce else begin()
     found = Exploration(request, system, native, working.current, tuple(properties), long=long)
     begun = time.perf_counter()
     better = BackgroundCompile(native, working, has_company)

@@ -4,14 +4,16 @@ from __future__ import annotations
 
 import pytest
 
+from conclave import Map, Model, Optional, Param, Range, Var, check, rule, when
 from conclave.base.deadline import keep_going
 from conclave.models.chang_roberts import ChangRoberts
 from conclave.runs.choose import choose
 from conclave.runs.request import Request
 from conclave.search.exploration import explore
+from conclave.search.memory import memory_search
 from conclave.search.memory.memory_search import MemorySearch
 from conclave.search.search import Search, Status
-from conclave.search.symmetry import alike_search
+from conclave.search.symmetry import alike_search, quotient_search
 from conclave.search.symmetry.proof import Prover
 from conclave.search.symmetry.quotient_search import QuotientSearch
 from tests.search.symmetry.raft_election import RaftElection
@@ -51,3 +53,69 @@ def test_what_takes_too_long_is_asked_again_later(monkeypatch: pytest.MonkeyPatc
     monkeypatch.setattr(alike_search, "LEAST_SECONDS", 0.0)
     assert isinstance(search_of(ChangRoberts(n=6)), MemorySearch)
     assert len(asked) > 1
+
+
+class Broadcast(Model):
+    """One of two values is announced, and each node picks it up: 1 + 2 * 2^n states."""
+
+    n = Param(10)
+    Node = Range(n)
+    said = Var(Optional(Range(2)))
+    got = Map(Node, Optional(Range(2)))
+
+    @rule(v=Range(2))
+    def announce(self, v):
+        when(self.said is None)
+        self.said = v
+
+    @rule(i=Node)
+    def pick_up(self, i):
+        when(self.said is not None and self.got[i] is None)
+        self.got[i] = self.said
+
+
+class Pairs(Model):
+    """Nodes choose partners; those that have one look alike, but are not exchangeable. 764 matchings of 8 nodes."""
+
+    n = Param(8)
+    Node = Range(n)
+    partner = Map(Node, Optional(Node))
+
+    @rule(i=Node, j=Node)
+    def pair(self, i, j):
+        when(i != j and self.partner[i] is None and self.partner[j] is None)
+        self.partner[i] = j
+        self.partner[j] = i
+
+
+@pytest.fixture
+def at_once(monkeypatch):
+    monkeypatch.setattr(alike_search, "LEAST_SECONDS", 100.0)
+    monkeypatch.setattr(alike_search, "AFTER", 0)
+
+
+@pytest.mark.usefixtures("at_once")
+def test_none_and_the_first_value_are_told_apart():
+    found = explore(Request(Broadcast(), memory=256 << 20), may_reduce=True).search
+    assert (found.states, found.symmetry.fields.orders) == (1 + 2 * 2**10, 0)
+
+
+@pytest.mark.usefixtures("at_once")
+@pytest.mark.parametrize(("free", "kind"), [(10**12, QuotientSearch), (0, MemorySearch)])
+def test_symmetry_that_costs_more_than_it_saves_is_given_up(free, kind, monkeypatch):
+    monkeypatch.setattr(quotient_search, "FREE_ORDERS", free)
+    monkeypatch.setattr("conclave.search.exploration._SLICE", 1e-3)
+    monkeypatch.setattr(memory_search, "_LONGEST", 1e-3)
+    found = explore(Request(Pairs(), memory=256 << 20), may_reduce=True).search
+    assert isinstance(found, kind) and found.states == 764
+
+
+@pytest.mark.parametrize("threads", [1, 2])
+def test_rounds_that_are_broken_off_find_the_same(threads, monkeypatch):
+    def found():
+        run = check("bully", n=3, crashes=1, restarts=1, properties="uniqueness", engine="explorer", threads=threads)
+        return run.figures.states, run.figures.transitions, repr(run.verdict("uniqueness").trace)
+
+    whole = found()
+    monkeypatch.setattr(memory_search, "_LONGEST", 1e-4)
+    assert found() == whole

@@ -119,7 +119,7 @@ def _definitions(file: str) -> dict[int, ast.FunctionDef]:
     found, waiting = {}, list(ast.parse(Path(file).read_bytes()).body)
     for node in waiting:
         if isinstance(node, ast.FunctionDef):
-            found[min(one.lineno for one in (node, *node.decorator_list))] = node
+            found[min([node.lineno, *(one.lineno for one in node.decorator_list)])] = node
         waiting += getattr(node, "body", ())
     return found
 

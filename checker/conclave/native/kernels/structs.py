@@ -184,6 +184,7 @@ class Shard(Scratch, lines=True):
     fresh: Longs
     mark: Longs  # a copy of the counts, made when a level begins
     is_crowded: int  # whether a dictionary has no room for the successors of the next states
+    now: Longs = inside(2)  # what the clock says: seconds and nanoseconds
     skips: int  # address, by state, of a mask of the groups whose edges are not followed from there
     rows: int  # address of the states that are to be sent to other parts, each with its kind
     row_count: int
@@ -234,6 +235,9 @@ class Control(Struct, lines=True):
     depth: int  # the level being expanded
     rounds: int  # rounds completed
     give_way: int  # address of the function that lets other threads run
+    clock: int  # address of ``clock_gettime``
+    clock_id: int
+    until: int  # nanoseconds of that clock at which to pause even within a round, since steps may be slow; or 0
     abort: int  # not 0: threads that wait for others are to return
     arrived: int = on_a_line()  # threads that have arrived at the barrier
     generation: Word = on_a_line()  # barriers passed

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from conclave.native.kernels.kernel_language import Word, export, inline, kernel, outline
-from conclave.native.kernels.kernel_machine import load
+from conclave.native.kernels.kernel_machine import call_check, load
 from conclave.native.kernels.structs import (
     AT_REST,
     BATCH,
@@ -56,6 +56,9 @@ def expand(control: Control, index: int) -> None:
         if crowded(tree, room):
             shard.is_crowded = 1
             break
+        if is_late(control, shard):
+            shard.expanded = parent
+            return
         skips = place_of_mask(control, shard.skips, parent)
         count, made, failed = make_batch(control, shard, shard.roots, parent, end, skips)
         count_steps(control, shard, parent, count, skips)
@@ -75,6 +78,16 @@ def expand(control: Control, index: int) -> None:
     shard.expanded = parent
     if shard.is_crowded == 0:
         shard.done = TO_ABSORB
+
+
+@inline
+def is_late(control: Control, shard: Shard) -> bool:
+    """Whether it is time to pause."""
+    if control.until == 0:
+        return False
+    now = shard.now
+    call_check(control.clock, control.clock_id, int(now))
+    return now[0] * 1_000_000_000 + now[1] > control.until
 
 
 @inline

@@ -127,6 +127,9 @@ def after_expansion(control: Control) -> int:
     for k in range(shards):
         if control.shards[k].is_crowded != 0:
             return CROWDED
+    for k in range(shards):
+        if control.shards[k].done == TO_EXPAND:
+            return PAUSED
     control.phase = ABSORB
     total = 0
     for k in range(shards):

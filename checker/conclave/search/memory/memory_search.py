@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import ctypes
-import os
 import time
 from bisect import bisect_right
 from collections.abc import Callable, Iterable, Iterator, Sequence
@@ -12,6 +11,7 @@ from typing import TYPE_CHECKING
 import numpy as np
 from numpy.typing import NDArray
 
+from conclave.base.cores import usable_cores
 from conclave.base.deadline import keep_going
 from conclave.native.kernels import structs
 from conclave.runs.memory_limit import searchable_memory
@@ -42,6 +42,9 @@ MOST_QUEUE = 1 << 15
 
 _SLICE = 0.05
 """Seconds in native code between two looks at the clock."""
+
+_LONGEST = 0.25
+"""Seconds after which even a round is broken off, to be continued by the next call."""
 
 FOR_ALL_THREADS = 5_000
 """With fewer states in sight, one thread does all the work: the others would have to be waited for."""
@@ -115,7 +118,7 @@ class MemorySearch(Search):
         self.kernels = load_kernels()
         self.words, self.fanout = words, fanout
         self.limit = min(memory_limit, searchable_memory() or memory_limit)
-        self.team = Team(max(1, min(threads or os.cpu_count() or 1, SHARDS)))
+        self.team = Team(max(1, min(threads or usable_cores(), SHARDS)))
         rules = len(situation_of)
         self._situation_of = np.ascontiguousarray(situation_of, np.uint8)
         self._kinds = Kinds(rule_start)
@@ -373,7 +376,10 @@ class MemorySearch(Search):
 
     def _describe(self, step: int) -> None:
         """Write the description that kernels read."""
-        yielding = ctypes.cast(ctypes.CDLL(None).sched_yield, ctypes.c_void_p).value or 0
+        system = ctypes.CDLL(None)
+        yielding, clock = (
+            ctypes.cast(one, ctypes.c_void_p).value or 0 for one in (system.sched_yield, system.clock_gettime)
+        )
         self.control = structs.Control(reserve(structs.Control.size, np.int64))  # at the start of a line of the cache
         self.control.set(
             step=step,
@@ -395,6 +401,8 @@ class MemorySearch(Search):
             least_queue=QUEUE,
             most_queue=MOST_QUEUE,
             give_way=yielding,
+            clock=clock,
+            clock_id=time.CLOCK_MONOTONIC,
             threads=1,
             depth=-1,
         )
@@ -485,6 +493,7 @@ class MemorySearch(Search):
         threads = self.workers
         self.control.threads = threads
         self.control.abort = self.control.arrived = self.control.next_shard = 0
+        self.control.until = time.clock_gettime_ns(time.CLOCK_MONOTONIC) + int(_LONGEST * 1e9)
         try:
             return self.team.run(threads, lambda thread: self.kernels.run(self.control))
         except BaseException:
@@ -492,6 +501,7 @@ class MemorySearch(Search):
             self.team.wait()
             raise
         finally:
+            self.control.until = 0
             for shard in self.shards:
                 shard.filled = shard.states
 

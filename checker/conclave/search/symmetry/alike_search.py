@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from dataclasses import replace
 from typing import TYPE_CHECKING, Any
 
@@ -29,14 +30,17 @@ LEAST_SECONDS = 5.0
 
 
 class AlikeSearch:
-    """A search in memory; ``current`` is what finds the states at the moment."""
+    """A search in memory; ``current`` is what finds the states at the moment.
+
+    begin: makes a search of all states, which takes over again if symmetry costs more than it saves.
+    """
 
     def __init__(
         self,
         request: Request,
         native: Native,
         problem: SearchProblem,
-        search: Search,
+        begin: Callable[[], Search],
         decided_after: int | None = None,
     ) -> None:
         self._request, self._native, self._problem = request, native, problem
@@ -44,7 +48,9 @@ class AlikeSearch:
         self._is_open = True
         temporal = request.chosen.temporal if native.system.model.counting else ()
         self._after = AFTER * (LATER if any(not is_branching(claim) for _, claim in temporal) else 1)
-        self.current: Search = search
+        self._begin = begin
+        self._reduced: QuotientSearch | None = None
+        self.current: Search = begin()
 
     def advance(self, seconds: float) -> Status:
         """Explore for about so many seconds, and say what it came to so far."""
@@ -56,13 +62,17 @@ class AlikeSearch:
                 with until(
                     Deadline(most if deadline.left is None else min(most, deadline.left / 2))
                 ):  # time to tell what is known
-                    self.current = self._quotient() or self.current
+                    self._reduced = self._quotient()
+                self.current = self._reduced or self.current
             except Interrupted:
                 raise KeyboardInterrupt from None
             except GaveUp:
                 self._is_open, self._after = True, LATER * self._after
             except MemoryError:  # the search goes on as it is
                 pass
+        if self._reduced is not None and self._reduced.costs_more_than_it_saves:
+            self.current, self._reduced = self._reduced.before or self._begin(), None
+            self.current.go_over_to(self._problem.step, self._problem.check)
         return self.current.advance(seconds)
 
     def go_over_to(self, step: int, check: int) -> None:

@@ -7,18 +7,19 @@ state that is seen on the way is the canonical form.
 
 from __future__ import annotations
 
-from conclave.native.kernels.fields import Struct
-from conclave.native.kernels.kernel_language import Halves, Longs, Word, Words, export, kernel
-from conclave.native.kernels.kernel_machine import call_check, call_step, load
+from conclave.native.kernels.fields import Struct, on_a_line
+from conclave.native.kernels.kernel_language import Halves, Longs, Word, Words, address_of, export, kernel
+from conclave.native.kernels.kernel_machine import add_shared, call_check, call_step, load
 from conclave.native.kernels.structs import EVERY_STATE, GROUP_BITS, STUCK, Control, Scratch
 from conclave.search.memory.kernels_look import bring_state
 from conclave.search.memory.kernels_parts import copy_words
 
 _LOW = 0xFFFFFFFF
+_MANY = 8  # orders; to count fewer would cost threads more than to try them
 SAME_NAMES = 0xFEDCBA9876543210
 
 
-class Symmetry(Struct):
+class Symmetry(Struct, lines=True):
     """A group of renamings of the nodes of a model."""
 
     step: int  # address of the steps of the model
@@ -32,6 +33,7 @@ class Symmetry(Struct):
     moves: Longs  # of these rounds: which node of those is exchanged with the next one
     steps: Longs  # all the way round a ring: addresses of functions that rename; 0 at the end
     reached: Words  # by such step: what nodes were called at first that are called 0, 1, ... then
+    orders: int = on_a_line()  # of nodes with equal numbers that were tried, where they were many
 
 
 @kernel
@@ -123,6 +125,7 @@ def in_all_orders(symmetry: Symmetry, state: int, room: int, names: Word) -> tup
     copy_words(state, room, words)
     now = names
     fixed = 1
+    tried = 0
     i = 0
     while i < nodes:
         if first >> i & 1 == 0:
@@ -138,6 +141,7 @@ def in_all_orders(symmetry: Symmetry, state: int, room: int, names: Word) -> tup
         for _ in range(symmetry.moves[symmetry.rounds[count] + at]):
             j = following[j]
         call_check(symmetry.exchanges[j * nodes + following[j]], room, room)
+        tried += 1
         now = exchanged(now, j, following[j])
         if at + 1 == symmetry.rounds[count + 1] - symmetry.rounds[count]:
             keys[i] = Word(0)  # it is back where it began: the next row takes a step
@@ -152,6 +156,8 @@ def in_all_orders(symmetry: Symmetry, state: int, room: int, names: Word) -> tup
             fixed = 1
             names = now
             copy_words(room, state, words)
+    if tried > _MANY:
+        add_shared(address_of(symmetry.orders), tried)
     return same * fixed, names
 
 

@@ -9,6 +9,7 @@ from typing import Any
 import numpy as np
 from numpy.typing import NDArray
 
+from conclave.base.deadline import keep_going
 from conclave.compiler.evaluate_expr import evaluate
 from conclave.compiler.expr import Expr, Op, Terms, cells_in
 from conclave.compiler.system import TransitionSystem
@@ -26,6 +27,9 @@ from conclave.search.symmetry.node_keys import node_keys
 from conclave.search.symmetry.renaming import Renaming, cells_of
 
 _RENAME = ctypes.CFUNCTYPE(ctypes.c_int64, ctypes.c_void_p, ctypes.c_void_p)
+
+_ORDERS_AT_ONCE = 1 << 24
+"""At most so many renamings are tried between two looks at the deadlines."""
 
 _MOST_VALUES = 256
 """What becomes of a cell with no more values is looked up."""
@@ -61,7 +65,7 @@ class NativeSymmetry:
             module.add(function)
         self.fields = Symmetry.new(step=native.step, words=layout.words, nodes=group.nodes)
         for name in ("canonical_step", "names_step"):
-            _add_step(module, name, self.kernels.address(name), self.fields.address)
+            _add_step(module, name, self.kernels.slot(name), self.fields.address)
         self._code = MachineCode(module.text(), optimized=True)
         self.group = group
         self.step = self._code.address("canonical_step")
@@ -95,7 +99,12 @@ class NativeSymmetry:
         """The canonical forms of packed states, (states, words), and the names before, packed: see ``canonical``."""
         found, names = np.array(states, np.uint64, order="C"), np.empty(len(states), np.uint64)
         room = np.empty(self.fields.words + self.fields.nodes, np.uint64)
-        self.kernels.bring_to_canonical(self.fields, found, len(found), names, room)
+        at_once = max(1, _ORDERS_AT_ONCE // self.group.size)
+        for begin in range(0, len(found), at_once):
+            if begin:
+                keep_going()
+            some = found[begin : begin + at_once]
+            self.kernels.bring_to_canonical(self.fields, some, len(some), names[begin:], room)
         return found, names
 
     def renamed(self, state: NDArray[np.uint64], to: Order) -> NDArray[np.uint64]:
@@ -123,10 +132,10 @@ def _store(function: Function, place: int, value: str) -> None:
     function.do(f"store i64 {value}, ptr {address}, align 8")
 
 
-def _add_step(module: Module, name: str, kernel: int, fields: int) -> None:
-    """Write a function like ``step``, which calls a kernel at an address, with fields at another."""
+def _add_step(module: Module, name: str, slot: int, fields: int) -> None:
+    """Write a function like ``step``, which calls the kernel whose address is in a slot, with fields."""
     function = Function(module, f"i64 @{name}(ptr %state, ptr %out, ptr %labels, i64 %skip, ptr %kinds)")
-    address = function.value(f"inttoptr i64 {kernel} to ptr")
+    address = function.value(f"load ptr, ptr inttoptr (i64 {slot} to ptr), align 8")
     arguments = "ptr %state, ptr %out, ptr %labels, i64 %skip, ptr %kinds"
     function.do(f"ret i64 {function.value(f'call i64 {address}(i64 {fields}, {arguments})')}")
     module.add(function)

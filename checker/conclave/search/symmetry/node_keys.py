@@ -105,7 +105,7 @@ class _Reader:
         if is_same(declared, self.node):
             return (what, "node"), (*nodes, place)
         if isinstance(of, types.OptionalType) and place:
-            return self._said(declared.of, of.of, place - 1, (what, nodes))
+            return self._said(declared.of, of.of, place - 1, ((what, "some"), nodes))
         if isinstance(of, types.RecordType):
             for part, own, value in zip(declared.fields.values(), of.types, of.at(place), strict=True):
                 what, nodes = self._said(part, own, own.index(value), (what, nodes))

@@ -15,6 +15,11 @@ from conclave.search.search import Search, Status
 from conclave.search.symmetry.native_symmetry import NativeSymmetry
 from conclave.search.symmetry.proof import Prover
 
+ORDERS_PER_TRANSITION = 4
+"""To try so many orders of nodes takes about as long as a transition of a search."""
+FREE_ORDERS = 10_000_000
+"""About half a second: the first levels have the most symmetric states, and pay least."""
+
 
 class QuotientSearch(Search):
     """Answers as the ``MemorySearch`` of all states does; ``quotient`` is that of the representatives.
@@ -60,6 +65,11 @@ class QuotientSearch(Search):
         if not self.is_making_room:
             self._weigh()
         return status
+
+    @property
+    def costs_more_than_it_saves(self) -> bool:
+        """Whether to try orders of nodes has taken longer than a search of all states takes to come as far."""
+        return self.symmetry.fields.orders > FREE_ORDERS + ORDERS_PER_TRANSITION * self.transitions
 
     def go_over_to(self, step: int, check: int) -> None:
         self.symmetry.fields.step = step
