@@ -44,12 +44,13 @@ class Observer:
         """The number of the instance that a step belongs to, as far as fairness goes; -1 where nothing is owed."""
         rule = self._rules[step.rule]
         grows = any(kind.name in self.growing for a in step.arguments for kind, _ in numbers_in(a.type, a.value))
-        if rule.fairness is Owed.NONE or (grows and rule.fairness is not Owed.STRONG):
+        group = rule.group(step.arguments)
+        if rule.fairness is Owed.NONE or (grows and group is None and rule.fairness is not Owed.STRONG):
             return -1
         told = {parameter.name for parameter in rule.parameters if not parameter.drawn}
         if rule.network is not None:
             told.update(rule.message_names)
-        key = (step.rule, tuple((a.name, self._same(a)) for a in step.arguments if a.name in told))
+        key = group or (step.rule, tuple((a.name, self._same(a)) for a in step.arguments if a.name in told))
         if key not in self._groups:
             self._groups[key] = len(self.kinds)
             self.kinds.append(STRONG if rule.fairness is Owed.STRONG else WEAK)

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import inspect
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Hashable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from enum import Enum
 from typing import Any
@@ -15,8 +15,9 @@ from conclave.language.marks import mark_of
 from conclave.language.network import Links, Network
 from conclave.language.params import UNLIMITED
 from conclave.language.party import Parties
-from conclave.language.rules import FIRST_NODE, Fairness, RuleKind, RuleMark, Timing
+from conclave.language.rules import FAIR, FIRST_NODE, Fairness, Per, RuleKind, RuleMark, Timing
 from conclave.language.source_places import position_of
+from conclave.language.steps import Argument
 from conclave.language.types import EnumType, MapType, OptionalType, Plain, Type
 
 MOST_INSTANCES = 1_000_000
@@ -70,6 +71,14 @@ class Rule:
     """Whether it is a fault that happens only so many times in a run."""
     counter: str | None = None
     """The variable that such a fault lowers, whether or not its method does so itself."""
+    per: Per = Per.STEP
+
+    def group(self, arguments: Sequence[Argument]) -> Hashable | None:
+        """What a step has in common with those that are one with it for fairness; None if it stands alone."""
+        if self.per is Per.STEP:
+            return None
+        node = None if self.per is Per.RULE or self.actor is None else arguments[self.actor].value
+        return self.per, self.fairness, "" if self.per is Per.NODE else self.name, node
 
     @property
     def about(self) -> int | None:
@@ -183,6 +192,7 @@ def _method_rule(cls: type, name: str, networks: Mapping[str, Links], resolve: C
         )
     actor = 0 if mark.kind is RuleKind.RECEIVE else _actor(cls, name, mark, parameters, resolve, place)
     may_never_come = network is not None and networks[network].forgets_nothing
+    fairness, per = _fairness(cls, mark, function, actor)
     if may_never_come and mark.fairness is Fairness.STRONG:
         raise ModelMistake(
             f'{name} is fair="strong", but {network} loses, duplicates and reorders messages without bound: '
@@ -200,7 +210,7 @@ def _method_rule(cls: type, name: str, networks: Mapping[str, Links], resolve: C
     return Rule(
         name,
         mark.kind,
-        Fairness.NONE if may_never_come else mark.fairness,
+        Fairness.NONE if may_never_come else fairness,
         tuple(parameters),
         Action.METHOD,
         function,
@@ -214,7 +224,26 @@ def _method_rule(cls: type, name: str, networks: Mapping[str, Links], resolve: C
         mark.timing,
         mark.may_hang,
         _first_node(cls, mark, [p.name for p in parameters]),
+        per=per,
     )
+
+
+def _fairness(cls: type, mark: RuleMark, function: Callable[..., Any], actor: int | None) -> tuple[Fairness, Per]:
+    """What a rule says of fairness, or its class in place of the default. The environment keeps its own."""
+    of_nodes = (Per.NODE, Per.RULE_AND_NODE)
+    said = mark.fairness, mark.per
+    if mark.per in of_nodes and actor is None:
+        raise ModelMistake(
+            f"{function.__name__} is fair per {mark.per.value}, but is no node's step",
+            f'name the node with by="i", or write fair="{mark.fairness.value} per rule"',
+            position_of(function),
+        )
+    if said != (Fairness.WEAK, Per.STEP) or function.__module__.startswith("conclave.language."):
+        return said
+    fairness, per = getattr(cls, FAIR, said)
+    if fairness is Fairness.NONE and mark.timing is Timing.PROMPT:
+        return said
+    return fairness, Per.RULE if per in of_nodes and actor is None else per
 
 
 def _receivers(

@@ -22,6 +22,7 @@ from conclave.language.network_view import NetworkView
 from conclave.language.params import Parameter, Setting
 from conclave.language.party import OneParty, Parties, everybody
 from conclave.language.party_crashes import crash_rules, party_variables
+from conclave.language.rules import FAIR, fairness_of
 from conclave.language.sizes import SIZES, Overflow
 from conclave.language.source_places import mistake_here, mistake_of, position_of
 from conclave.language.timers import RunningDown, tick, timers_of
@@ -71,6 +72,8 @@ class Model:
     """What ``conclave chance`` counts besides messages and steps, and by which step: ``{"rounds": "draw(i=0)"}``."""
 
     def __init_subclass__(cls, **keywords: Any) -> None:
+        if "fair" in keywords:
+            setattr(cls, FAIR, fairness_of(keywords.pop("fair"), cls.__name__))
         super().__init_subclass__(**keywords)
         cls._read_body()
 

@@ -24,6 +24,15 @@ class Fairness(Enum):
     STRONG = "strong"
 
 
+class Per(Enum):
+    """Which steps count as one for fairness: it is enabled if one of them is, and taken if one of them is."""
+
+    STEP = ""  # each value of the parameters, and each message, by itself
+    RULE = "rule"
+    NODE = "node"  # across all rules that say so
+    RULE_AND_NODE = "rule and node"
+
+
 class RuleKind(Enum):
     """Who takes the step: the algorithm, a delivery of the network, or the environment."""
 
@@ -56,18 +65,29 @@ class RuleMark:
     at: Domain[Any] | None = None
     timing: Timing = Timing.LATE
     may_hang: bool = False
+    per: Per = Per.STEP
 
 
 def _declared(parameters: dict[str, Any]) -> dict[str, Domain[Any]]:
     return {name: listed(of, f"the parameter {name} of a rule") for name, of in parameters.items()}
 
 
-def _fairness(fair: object, name: str) -> Fairness:
-    if fair in ("weak", "strong"):
-        return Fairness(fair)
-    if fair is None:
-        return Fairness.NONE
-    raise mistake_here(f"fair={fair!r} on {name}", 'write fair="weak", fair="strong" or fair=None')
+_FAIR: dict[str | None, tuple[Fairness, Per]] = {None: (Fairness.NONE, Per.STEP)} | {
+    f"{kind.value} per {per.value}" if per.value else kind.value: (kind, per)
+    for kind in (Fairness.WEAK, Fairness.STRONG)
+    for per in Per
+}
+
+FAIR = "__fair__"
+"""Where a class keeps the fairness that takes the place of the default: ``class Mine(Model, fair=...)``."""
+
+
+def fairness_of(fair: object, name: str) -> tuple[Fairness, Per]:
+    """What an argument ``fair=`` of a rule or class says; raises ``ModelMistake`` if it is none."""
+    if (fair is None or isinstance(fair, str)) and fair in _FAIR:
+        return _FAIR[fair]
+    groups = 'for a group of steps, "weak per rule", "weak per node" or "weak per rule and node"'
+    raise mistake_here(f"fair={fair!r} on {name}", f'write fair="weak", fair="strong" or fair=None; {groups}')
 
 
 def _timing(prompt: bool, fair: object, name: str) -> Timing:
@@ -99,7 +119,8 @@ def rule(
 
     ``@rule(i=Node)``: one instance for each node. Each instance is weakly fair by default (one that stays
     enabled is taken in the end); ``fair="strong"``: one enabled again and again is taken; ``fair=None``:
-    it may be put off for ever.
+    it may be put off for ever. ``fair="weak per rule"`` makes all instances one for fairness, ``"weak per node"`` all
+    steps of a node in rules that say so, ``"weak per rule and node"`` its steps of this rule; likewise ``"strong"``.
 
     The step is that of the first parameter which ranges over ``Node``, and a node that is down takes none.
     ``by="i"`` names another one, as a step of a part of the nodes needs it: ``@rule(i=Range(1, n), by="i")``;
@@ -121,8 +142,9 @@ def rule(
             MARK,
             RuleMark(
                 RuleKind.RULE,
-                _fairness(fair, function.__name__),
+                fairness_of(fair, function.__name__)[0],
                 _declared(parameters),
+                per=fairness_of(fair, function.__name__)[1],
                 by=by,
                 timing=_timing(prompt, fair, function.__name__),
                 may_hang=may_hang,
@@ -186,9 +208,10 @@ def receive(
             MARK,
             RuleMark(
                 RuleKind.RECEIVE,
-                _fairness(fair, function.__name__),
+                fairness_of(fair, function.__name__)[0],
                 _declared(parameters),
                 network,
+                per=fairness_of(fair, function.__name__)[1],
                 at=None if at is None else declared(at),
                 timing=_timing(prompt, fair, function.__name__),
                 may_hang=may_hang,

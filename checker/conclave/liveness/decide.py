@@ -9,7 +9,9 @@ from functools import cached_property
 
 import numpy as np
 
+from conclave.base.errors import UsageError
 from conclave.language.formula import TRUE, Always, Claim, Formula, formula, is_branching, is_propositional
+from conclave.liveness.assumptions import lasso_with, violation_of, with_few_atoms
 from conclave.liveness.automaton import automaton_of
 from conclave.liveness.branching import Satisfaction
 from conclave.liveness.emptiness import EMPTY, Arena, FairComponents, fair_components
@@ -146,10 +148,17 @@ class Problem:
 
     def by_automaton(self, claim: Formula) -> Lasso | None:
         """A counterexample found in the product with the automaton of the negated formula."""
-        automaton = automaton_of(claim, positive=False)
+        coarse, valuation = with_few_atoms(claim, self.valuation, self.graph.states)
+        pairs, rest = violation_of(coarse)
+        try:
+            automaton = automaton_of(rest)
+        except UsageError:
+            raise UsageError(f"{claim} needs too large an automaton: split it into parts") from None
         if not automaton.states:
             return None
-        arena, roots = product(self.graph, automaton, self.valuation, self.fairness, self.room)
+        arena, roots = product(self.graph, automaton, valuation, self.fairness, self.room)
+        if pairs:
+            return lasso_with(pairs, arena, roots, valuation, self.room)
         region = np.zeros(arena.nodes, np.int32)
         fair = self.components(arena, region, roots)
         if not fair.count:

@@ -39,7 +39,8 @@ class Labels:
 
     Fairness is owed to each instance of a rule that is not a fault: a rule with values for those of its parameters that
     are chosen, not drawn. For a rule on messages an instance is a link and a message. On a FIFO link it makes no
-    difference for weak fairness to take the link alone, if what is at its head stays there until it is taken.
+    difference for weak fairness to take the link alone, if what is at its head stays there until it is taken. A rule
+    may join instances to larger groups: see ``Rule.group``.
 
     of_transitions: the label of every transition. They are those of the system, or, where these are too many, or the
     message matters that they do not tell, numbers from 0.
@@ -93,7 +94,9 @@ class Labels:
             if rule.fairness is Owed.NONE or rule.kind is RuleKind.FAULT:
                 continue
             key = self._choice(block, label, message)
-            if growing and self._carries(growing, block, label, message):
+            if (group := rule.group(block.arguments)) is not None:
+                key = (group,)
+            elif growing and self._carries(growing, block, label, message):
                 if rule.fairness is not Owed.STRONG:
                     continue
                 key = (*key[:2], self._without(growing, block, label, message))

@@ -2,7 +2,10 @@
 
 from __future__ import annotations
 
+from typing import Any
+
 import numpy as np
+from numpy.typing import NDArray
 
 from conclave.base.errors import UsageError
 from conclave.language.formula import (
@@ -20,7 +23,7 @@ from conclave.language.formula import (
     StepAtom,
     Until,
 )
-from conclave.liveness.graph import BoolArray, Graph, Int64Array, UInt32Array
+from conclave.liveness.graph import BoolArray, Graph
 from conclave.liveness.valuation import Valuation
 
 CHUNK = 1 << 20
@@ -34,12 +37,12 @@ def some_moment(graph: Graph, claim: Formula, valuation: Valuation) -> bool:
     of time. Every state of the graph is taken for reachable.
     """
     ends = np.flatnonzero(graph.terminal)
-    if ends.size and _holds(claim, valuation, ends, None).any():
+    if ends.size and at_moments(claim, valuation, ends, None).any():
         return True
     for first in range(0, graph.transitions, CHUNK):
         edges = np.arange(first, min(first + CHUNK, graph.transitions))
         sources = np.searchsorted(graph.offsets, edges, side="right") - 1
-        if _holds(claim, valuation, sources, graph.labels[edges]).any():
+        if at_moments(claim, valuation, sources, graph.labels[edges]).any():
             return True
     return False
 
@@ -51,7 +54,7 @@ def fulfilled_at_first(graph: Graph, claim: Formula, valuation: Valuation) -> Fo
             speaks_of_a_state = not any(
                 isinstance(part, (StepAtom, LinearUnary, LinearBinary, Branching)) for part in of.walk()
             )
-            is_true = speaks_of_a_state and _holds(of, valuation, np.asarray(graph.initial, np.int64), None).all()
+            is_true = speaks_of_a_state and at_moments(of, valuation, np.asarray(graph.initial, np.int64), None).all()
             return of if is_true else None
         case Implies(right=of):
             return fulfilled_at_first(graph, of, valuation)
@@ -64,21 +67,21 @@ def fulfilled_at_first(graph: Graph, claim: Formula, valuation: Valuation) -> Fo
     return None
 
 
-def _holds(claim: Formula, valuation: Valuation, states: Int64Array, labels: UInt32Array | None) -> BoolArray:
+def at_moments(claim: Formula, valuation: Valuation, states: NDArray[Any], labels: NDArray[Any] | None) -> BoolArray:
     """For each moment whether the formula holds; labels: None where no step is taken."""
     match claim:
         case Constant(value):
             return np.full(states.size, value)
         case Atom(name=name):
-            return np.asarray(valuation.atoms[name])[states]
+            return np.take(valuation.atoms[name], states)
         case StepAtom(name=name):
             return np.zeros(states.size, np.bool_) if labels is None else np.asarray(valuation.steps[name])[labels]
         case Not(of):
-            return ~_holds(of, valuation, states, labels)
+            return ~at_moments(of, valuation, states, labels)
         case And(left, right):
-            return _holds(left, valuation, states, labels) & _holds(right, valuation, states, labels)
+            return at_moments(left, valuation, states, labels) & at_moments(right, valuation, states, labels)
         case Or(left, right):
-            return _holds(left, valuation, states, labels) | _holds(right, valuation, states, labels)
+            return at_moments(left, valuation, states, labels) | at_moments(right, valuation, states, labels)
         case Implies(left, right):
-            return ~_holds(left, valuation, states, labels) | _holds(right, valuation, states, labels)
+            return ~at_moments(left, valuation, states, labels) | at_moments(right, valuation, states, labels)
     raise UsageError(f"{claim} does not speak of one moment alone")

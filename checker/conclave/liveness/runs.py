@@ -45,10 +45,11 @@ class Stages:
         return path
 
 
-def shortest_lasso(arena: Arena, fair: FairComponents, stages: Stages) -> Lasso:
+def shortest_lasso(arena: Arena, fair: FairComponents, stages: Stages, whole: Arena | None = None) -> Lasso:
     """A short lasso into one of the fair components; at least one must be reached by ``stages``.
 
-    The components that are nearest and those that are smallest are tried, from several nodes each.
+    The components that are nearest and those that are smallest are tried, from several nodes each. whole: the arena
+    on the way there, if that has more edges.
     """
     depth = stages.depth(fair.nodes).astype(np.int64)
     depth[depth < 0] = np.iinfo(np.int64).max
@@ -68,7 +69,20 @@ def shortest_lasso(arena: Arena, fair: FairComponents, stages: Stages) -> Lasso:
             if best is None or rank < best[0]:
                 best = (rank, int(members[entry]), loop)
     assert best is not None
-    return _assemble(arena, stages, best[1], best[2])
+    return _assemble(whole or arena, stages, best[1], best[2])
+
+
+def chained_lasso(arenas: Sequence[Arena], fair: FairComponents, stages: Stages, whole: Arena) -> Lasso:
+    """A lasso into the nearest fair component that goes round once for each arena; these differ in acceptance alone."""
+    place = int(np.argmin(stages.depth(fair.nodes)))
+    number = int(np.searchsorted(fair.bounds, place, side="right")) - 1
+    members, start = fair.members(number), place - int(fair.bounds[number])
+    loop: list[tuple[int, int]] = []
+    for arena in arenas:
+        component = Component.of(arena, members)
+        edges = LoopFinder(arena, component).greedy(start)
+        loop += [(_label(component.labels[edge]), int(members[component.targets[edge]])) for edge in edges]
+    return _assemble(whole, stages, int(members[start]), tuple(loop))
 
 
 def loops_in(

@@ -16,7 +16,7 @@ from conclave.base.deadline import keep_going
 from conclave.compiler.system import Instance, Predicate
 from conclave.language.formula import Atom
 from conclave.language.rules import Fairness as Owed
-from conclave.language.rules import RuleKind
+from conclave.language.rules import Per, RuleKind
 from conclave.language.steps import Argument
 from conclave.smt import queue_slots
 from conclave.smt.encoding import EncodedInstance, Encoding
@@ -29,10 +29,10 @@ Matches = Callable[[str, str, Sequence[Argument]], bool]
 
 @dataclass(frozen=True)
 class Owing:
-    """Instances of a rule that fairness does not tell apart except by the message that they take.
+    """Instances that fairness does not tell apart except by the message that they take.
 
     members: indices of instances. codes: for each of them its message as a number over ``now``, the same for all where
-    the rule takes none.
+    the rule takes none, or its steps are fair as a group.
     """
 
     is_strong: bool
@@ -43,19 +43,21 @@ class Owing:
 def owing(encoding: Encoding) -> list[Owing]:
     """All instances to which fairness is owed. Drawn parameters do not tell them apart."""
     system = encoding.system
-    found: dict[tuple[int, tuple[Argument, ...]], list[int]] = {}
+    found: dict[Hashable, list[int]] = {}
     for index, encoded in enumerate(encoding.instances):
         rule = system.rules[encoded.instance.rule]
         if rule.fairness is Owed.NONE or rule.kind is RuleKind.FAULT:
             continue
         drawn = {parameter.name for parameter in rule.parameters if parameter.drawn}
         chosen = tuple(a for a in encoded.instance.arguments if a.name not in drawn)
-        found.setdefault((encoded.instance.rule, chosen), []).append(index)
+        found.setdefault(rule.group(encoded.instance.arguments) or (encoded.instance.rule, chosen), []).append(index)
     groups = []
-    for (number, _), members in found.items():
+    for members in found.values():
         keep_going()
-        codes = tuple(_message(encoding, encoding.instances[k]) for k in members)
-        groups.append(Owing(system.rules[number].fairness is Owed.STRONG, tuple(members), codes))
+        rule = system.rules[encoding.instances[members[0]].instance.rule]
+        by_message = rule.per is Per.STEP
+        codes = tuple(_message(encoding, encoding.instances[k]) if by_message else constant(0) for k in members)
+        groups.append(Owing(rule.fairness is Owed.STRONG, tuple(members), codes))
     return groups
 
 
