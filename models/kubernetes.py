@@ -21,7 +21,7 @@ leaders that give their lease back when they end. One that gives up ends, too; h
 
 from __future__ import annotations
 
-from conclave import Bool, Election, Map, Optional, Param, Timer, Var, fault, lemma, rule, when
+from conclave import UNLIMITED, Bool, Election, Map, Optional, Param, Timer, Var, fault, lemma, rule, when
 from conclave.errors import UsageError
 
 
@@ -39,6 +39,7 @@ class Kubernetes(Election):
     leads = Map(Election.Node, Bool)
     deadline = Timer(Election.Node, most=lambda m: m.retry_period + m.lease_duration)  # 0: the leader gives up
     cut_off = Map(Election.Node, Bool)  # from the API server
+    outages_left: int
 
     def check_parameters(self) -> None:
         """What client-go demands, too."""
@@ -91,7 +92,10 @@ class Kubernetes(Election):
     @fault(i=Election.Node)
     def outage(self, i: int) -> None:
         """The API server does not answer a node any more."""
-        when(not self.cut_off[i])
+        when(self.outages != 0 and not self.cut_off[i])
+        if self.outages != UNLIMITED:  # here, so that it counts if another rule calls this one
+            when(self.outages_left > 0)
+            self.outages_left -= 1
         self.cut_off[i] = True
 
     @rule(i=Election.Node, by=None)

@@ -18,7 +18,7 @@ not renew it. etcd itself does not fail; an outage is one of a member that does 
 
 from __future__ import annotations
 
-from conclave import Bool, Election, Map, Optional, Param, Var, fault, lemma, rule, when
+from conclave import Bool, Election, Map, Optional, Param, Var, fault, lemma, override, rule, when
 
 
 class Patroni(Election):
@@ -57,6 +57,7 @@ class Patroni(Election):
         self.sees[i] = self.lock
         self.writes[i] = self.writes[i] and self.lock == i  # Demoting self (immediate-nolock)
 
+    @override  # the model has no timers, so that no node is ever paused
     @rule(i=Election.Node)
     def resume(self, i: int) -> None:
         """An agent still has the lock (promoted self to leader because I had the session lock)."""
@@ -64,6 +65,7 @@ class Patroni(Election):
         self.sees[i] = i
         self.writes[i] = True
 
+    @override
     @fault(i=Election.Node)
     def hang(self, i: int) -> None:
         """An agent stands still, while its database goes on."""

@@ -39,6 +39,7 @@ from functools import reduce
 from operator import or_
 
 from conclave import (
+    UNLIMITED,
     Anything,
     Bool,
     Counter,
@@ -65,6 +66,7 @@ from conclave import (
     temporal,
     when,
 )
+from conclave.language.additions import added
 from conclave.language.properties import told_by
 from conclave.language.rules import RuleKind
 
@@ -128,6 +130,9 @@ class Raft(Election):
     voters = Map(Election.Node, Range(lambda m: m.n + 1), initial=lambda m: m.n)  # how many members vote: all
     votes = Map(Election.Node, Set(Election.Node))  # what a candidate has got
     was_wished = Map(Election.Node, Bool)  # it stands since the leader hands over (campaignTransfer)
+    __has_was_wished__ = added("was_wished")
+    early_timeouts_left: int
+    take_overs_left: int
     net = Network(
         Election.Node,
         carries=Message,
@@ -154,7 +159,10 @@ class Raft(Election):
     @fault(i=Election.Node)
     def early_timeout(self, i: int) -> None:
         """A node times out at any other time; a leader takes its majority for lost."""
-        when(self.alive[i] and (self.role[i] != Role.LEADER or self.check_quorum))
+        when(self.early_timeouts != 0 and self.alive[i] and (self.role[i] != Role.LEADER or self.check_quorum))
+        if self.early_timeouts != UNLIMITED:  # here, so that it counts if another rule calls this one
+            when(self.early_timeouts_left > 0)
+            self.early_timeouts_left -= 1
         if self.role[i] == Role.LEADER:
             self.follow(i, self.term[i], None)
         else:
@@ -163,9 +171,13 @@ class Raft(Election):
     @fault(i=Election.Node)
     def take_over(self, i: int) -> None:
         """A leader wants this node to lead (MsgTimeoutNow): it begins a new term at once, and does not ask first."""
-        when(self.alive[i] and self.role[i] == Role.FOLLOWER and self.leader[i] is not None)
+        when(self.take_overs != 0 and self.alive[i] and self.role[i] == Role.FOLLOWER and self.leader[i] is not None)
+        if self.take_overs != UNLIMITED:
+            when(self.take_overs_left > 0)
+            self.take_overs_left -= 1
         self.stand(i)
-        self.was_wished[i] = True
+        if self.__has_was_wished__:
+            self.was_wished[i] = True
 
     @rule(i=Election.Node, j=Election.Node)
     def heartbeat(self, i: int, j: int) -> None:
@@ -184,7 +196,8 @@ class Raft(Election):
     def on_request(self, i: int, sender: int, message: Record) -> None:
         """A node is asked for its vote, or whether it would vote."""
         when(message.kind == Kind.VOTE or message.kind == Kind.PRE_VOTE)
-        if message.term <= self.term[i] or self.was_wished[sender] or not self.is_in_lease(i):
+        is_wished = self.__has_was_wished__ and self.was_wished[sender]
+        if message.term <= self.term[i] or is_wished or not self.is_in_lease(i):
             if message.kind == Kind.VOTE:
                 self.on_vote_request(i, sender, message)
             else:
@@ -268,7 +281,8 @@ class Raft(Election):
         """A node asks all others for their votes."""
         self.role[i] = role
         self.leader[i] = None
-        self.was_wished[i] = False
+        if self.__has_was_wished__:
+            self.was_wished[i] = False
         self.votes[i] = {i}
         self.tell_all(i, kind, term)
 

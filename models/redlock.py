@@ -21,6 +21,7 @@ answer within a tick, unless it stands still. There are no fencing tokens; what 
 from __future__ import annotations
 
 from conclave import (
+    UNLIMITED,
     Election,
     Map,
     Optional,
@@ -54,6 +55,7 @@ class Redlock(Election):
     key = Timer(Store, most=duration)  # 0: it has expired
     locked = Map(Election.Node, Set(Store))
     validity = Timer(Election.Node, most=duration)  # what is left of it, from the first store on
+    jumps_left: int
 
     @rule(i=Election.Node, s=Store, prompt=True)
     def lock(self, i: int, s: int) -> None:
@@ -80,7 +82,10 @@ class Redlock(Election):
     @fault(s=Store)
     def jump(self, s: int) -> None:
         """The clock of a store jumps forward, and its key expires early."""
-        when(self.key[s] > 0)
+        when(self.jumps != 0 and self.key[s] > 0)
+        if self.jumps != UNLIMITED:  # here, so that it counts if another rule calls this one
+            when(self.jumps_left > 0)
+            self.jumps_left -= 1
         self.key[s] = 0
 
     def is_majority(self, count: int) -> bool:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from conclave import Bool, Election, Map, rule, when
+from conclave import Bool, Election, Map, override, rule, when
 from conclave.models.latch import Latch, Phase
 
 
@@ -28,7 +28,7 @@ class LeadsUntilTold(Latch):
     shows = "uniqueness"
     where = {"n": 2, "cuts": 1}
 
-    give_up = None  # type: ignore[assignment]
+    give_up = override(None)  # type: ignore[assignment]
 
     def holds_session(self, i: int) -> bool:
         return self.expects_session[i]

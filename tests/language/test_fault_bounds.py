@@ -8,11 +8,13 @@ import pytest
 
 from conclave import UNLIMITED, Election, Map, Model, Param, Range, Var, fault, rule, when
 from conclave.checking.engines.explorer import ExplorerEngine
+from conclave.checking.find_model import find_model
 from conclave.compiler.compile import compile_model
 from conclave.compiler.evaluate_expr import evaluate
 from conclave.runs.interpreter import Interpreter
 from conclave.runs.request import Request
 from conclave.specs.election import termination
+from tests.language.own_names import derive, meaning
 
 
 class Slippery(Model):
@@ -119,3 +121,61 @@ def test_only_faults_without_end_are_assumed_to_stop() -> None:
     bounded = termination(Frail(crashes=1))
     assert termination(Frail(crashes=2)) == bounded
     assert termination(Frail(crashes=UNLIMITED)) != bounded
+
+
+COUNTING = {
+    "compares": ("", "when(self.level[i] < self.slips)"),
+    "in a helper": ("def may(self, i): return self.slips > self.level[i]", "when(self.may(i))"),
+    "in a property": ("@property\n    def most(self): return self.slips", "when(self.level[i] < self.most)"),
+    "budget": ("left = Map(Range(2), Range(slips + 1), initial=slips)", "when(self.left[i] > 0); self.left[i] -= 1"),
+    "by a lambda": ("left = Map(Range(2), Range(3), lambda m: m.slips)", "when(self.left[i] > 0); self.left[i] -= 1"),
+    "range": ("Allowed = Range(slips)", "when(self.level[i] in self.Allowed)"),
+}
+NOT_COUNTING = {
+    "silent": ("", "pass"),
+    "switch": ("", "when(self.slips != 0 and self.slips != UNLIMITED and 0 < self.slips)"),
+    "ghost": ("seen = Var(Range(slips + 1))", "self.seen += 1"),
+    "asks": ("", "when(self.slips_left <= self.slips)"),
+}
+
+
+@pytest.mark.parametrize("how", [*COUNTING, *NOT_COUNTING])
+def test_a_fault_that_counts_by_itself_gets_no_second_counter(how: str) -> None:
+    member, guard = (COUNTING | NOT_COUNTING)[how]
+    fault = f"@fault(i=Range(2))\n    def slip(self, i):\n        {guard}\n        self.level[i] += 1"
+    model = derive(Model, f"    slips = Param(1, 'slips')\n    {member}\n    {fault}")()
+    assert len(meaning(model)) == (4 if how in COUNTING else 3)  # each of two nodes once, or one of them
+
+
+def test_a_declared_counter_is_lowered_only_where_the_model_says() -> None:
+    body = """
+    slips = Param(1, "slips of node 0")
+    slips_left = Var(Range(2), initial=slips)
+    @fault(i=Range(2))
+    def slip(self, i):
+        when(self.level[i] == 0)
+        if i == 0:
+            when(self.slips_left > 0)
+            self.slips_left -= 1
+        self.level[i] = 1
+"""
+    assert len(meaning(derive(Model, body)())) == 4
+
+
+@pytest.mark.parametrize(
+    ("name", "fault"), [("kubernetes", "outage"), ("raft", "early_timeout"), ("raft", "take_over"), ("redlock", "jump")]
+)
+def test_a_shipped_fault_counts_if_another_rule_calls_it(name: str, fault: str) -> None:
+    body = (
+        f"    @fault(i=Base.{'Store' if fault == 'jump' else 'Node'})\n    def other(self, i):\n        self.{fault}(i)"
+    )
+    model = derive(find_model(name), body)(n=2, **{f"{fault}s": 1})
+    interpreter, counter = Interpreter(model), list(model.variables).index(f"{fault}s_left")
+    waiting = list(interpreter.initial_states())
+    for state in waiting:
+        outcomes = [one for one in interpreter.outcomes(state) if one.state is not None]
+        if called := [one for one in outcomes if one.step.rule == "other"]:
+            assert called[0].state[counter] == state[counter] - 1
+            return
+        waiting += [one.state for one in outcomes if one.state not in waiting]
+    raise AssertionError("never enabled")

@@ -10,6 +10,7 @@ from conclave.base.errors import ModelMistake, Position
 from conclave.checking.certificates import write_proof
 from conclave.checking.engines.symbolic import CERTIFICATE
 from conclave.language.lemmas import is_explained
+from conclave.language.marks import MEASURE, marked_names
 from conclave.language.properties import Property, TemporalProperty, forgets_nothing
 from conclave.runs.request import Request
 from conclave.runs.verdict import Judge, Outcome, Verdict
@@ -46,7 +47,7 @@ class EndingVerdicts:
 
         if isinstance(one, Property) and not is_explained(model, one.name):
             return unknown(NO_LEMMA)
-        if isinstance(one, TemporalProperty) and not model.measure_names:
+        if isinstance(one, TemporalProperty) and not marked_names(type(model), MEASURE):
             return unknown(NO_MEASURE)
         if forgets_nothing(model):
             return unknown("a message that was sent may arrive any number of times: use --engine explorer")

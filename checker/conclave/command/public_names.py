@@ -50,6 +50,7 @@ from conclave.language.lemmas import ever, lemma, measure
 from conclave.language.links import UnreliableLinks
 from conclave.language.model import Model
 from conclave.language.network import ANY, FIFO, Network, Order
+from conclave.language.overriding import override
 from conclave.language.params import UNLIMITED, Param
 from conclave.language.party import Party
 from conclave.language.properties import LeftOut, left_out, temporal
@@ -116,6 +117,7 @@ __all__ = [
     "lemma",
     "measure",
     "next_",
+    "override",
     "receive",
     "recoverable",
     "release",

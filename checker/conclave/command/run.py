@@ -19,6 +19,7 @@ from conclave.command.watch import add_watch
 from conclave.command.write_reports import add_outputs, check_targets, write_run
 from conclave.language.formula import is_linear
 from conclave.language.lemmas import is_explained, lemmas_for
+from conclave.language.marks import MEASURE, marked_names
 from conclave.language.parameter_words import shown_parameters
 from conclave.language.properties import Scope
 from conclave.runs.request import Option, Request
@@ -149,7 +150,7 @@ def _with_hint(request: Request, run: Run) -> Run:
     names = [one.name for one in states if one.scope is Scope.ALWAYS and lemmas_for(request.model, one.name)]
     if shown_parameters(request.model).keys() <= {"n"}:
         names += [one.name for one in states if is_explained(request.model, one.name)]
-        if request.model.measure_names:
+        if marked_names(type(request.model), MEASURE):
             names += [one.name for one, claim in request.chosen.temporal if one.name in held and is_linear(claim)]
     if not names:
         return run

@@ -67,6 +67,8 @@ class Rule:
     """Whether it is a step of the half of a node that may hang."""
     named: int | None = None
     """Which argument is the first that is a node, whose step it need not be."""
+    bound: str | None = None
+    """For a fault: the parameter that says how often it may happen in a run."""
     is_bounded: bool = False
     """Whether it is a fault that happens only so many times in a run."""
     counter: str | None = None

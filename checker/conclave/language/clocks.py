@@ -6,6 +6,7 @@ from collections.abc import Callable
 from typing import Any, TypeVar
 
 from conclave.base.errors import UsageError
+from conclave.language.additions import added
 from conclave.language.crashes import Crashes
 from conclave.language.domains import Bool, Map, Range, Set, Var, declared
 from conclave.language.marks import MARK, put_mark
@@ -36,7 +37,7 @@ def _pauses_left(model: Clocks) -> int:
 def _hangs_left(model: Clocks) -> int:
     """How often half of a node may hang; where no half can, whoever asks for it is told so."""
     is_own = type(model).hang is not Clocks.hang  # a model may say itself what hangs
-    if model.hangs and not is_own and not any(rule.may_hang for rule in model.rules):
+    if model.__has_hangs__ and model.hangs and not is_own and not any(rule.may_hang for rule in model.rules):
         raise UsageError(
             f"hangs have no effect on {type(model).__name__}: mark the steps of the half that may hang with "
             "@rule(i=Node, may_hang=True)"
@@ -63,6 +64,9 @@ class Clocks(Crashes):
     a tick too many or miss one, so many in all. At zero, all this costs neither bits nor rules.
     """
 
+    __has_hangs__ = added("hangs", "hung", "hangs_left", "is_hung", "hang", "stop_hanging", keyword="may_hang")
+    __has_drifted__ = added("drifted")
+
     hangs = Param(0, "times half of a node hangs in a run while its other half goes on", least=0, unlimited=True)
     pauses = Param(0, "times a node is paused in a run while time passes", least=0, unlimited=True)
     drift = Param(0, "ticks that the clocks of all nodes together gain or lose in a run", least=0, unlimited=True)
@@ -86,7 +90,8 @@ class Clocks(Crashes):
         """A node goes down, and with it all that is on its way to it."""
         super().crash(i)
         self.paused[i] = False
-        self.hung[i] = False
+        if self.__has_hangs__:
+            self.hung[i] = False
 
     @fault(i=Crashes.Node)
     def hang(self, i: int) -> None:

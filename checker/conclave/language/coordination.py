@@ -194,7 +194,7 @@ class Coordination(Election):
             self.watches[i] = False
             self.has_event[i] = False
 
-    def forget(self, i: int) -> None:
+    def __on_crash__(self, i: int) -> None:
         """A client that is down has lost its connection, and comes back with a new session."""
         self.is_connected[i] = False
         self.session_left[i] = self.session_timeout

@@ -52,7 +52,11 @@ class Crashes(Model):
             self.crashes_left -= 1
         self.alive[i] = False
         self.disconnect(i)
+        self.__on_crash__(i)
         self.forget(i)
+
+    def __on_crash__(self, i: int) -> None:
+        """What the environment itself does when ``i`` has gone down; ``forget`` belongs to the model alone."""
 
     @fault(i=Node)
     def restart(self, i: int) -> None:

@@ -79,7 +79,7 @@ class Election(FailureDetector, Clocks, UnreliableLinks):
 
     def majority_is_up(self) -> bool:
         """Whether more than half of all nodes are up, one of which has links to all the others."""
-        if self.links == Topology.ALL and self.cut_links == 0:
+        if self.links == Topology.ALL and (not self.__has_cut_links__ or self.cut_links == 0):
             return 2 * sum(self.is_alive(i) for i in self.Node) > self.n
         return any(
             self.is_alive(i) and 2 * sum(self.is_alive(j) and self.are_linked(i, j) for j in self.Node) > self.n

@@ -19,6 +19,11 @@ LEMMA = "__conclave_lemma__"
 MEASURE = "__conclave_measure__"
 TEMPORAL = "__conclave_temporal__"
 
+MARKED = "__conclave_marked__"
+"""Where a class keeps the names of its methods, by what they are marked as."""
+WITHDRAWN = "__conclave_withdrawn__"
+"""Where a class keeps the members of its bases that it does not inherit; see ``additions``."""
+
 _WORDS = {
     MARK: "a rule",
     INVARIANT: "an invariant",
@@ -27,6 +32,7 @@ _WORDS = {
     LEMMA: "a lemma",
     MEASURE: "a measure",
 }
+KINDS = tuple(_WORDS)
 
 
 def put_mark(function: F, kind: str, mark: object) -> F:
@@ -46,7 +52,7 @@ def mark_of(cls: type, name: str) -> tuple[str, Any] | None:
 
     Raises ``ModelMistake`` where something that is asked or taken in a base would silently be so no longer.
     """
-    found = [vars(base)[name] for base in cls.__mro__ if name in vars(base)]
+    found = [vars(base)[name] for base in cls.__mro__ if name in vars(base) and not is_withdrawn(cls, base, name)]
     for k, value in enumerate(found):
         _refuse_wrapped(value, name)
         kind = _marked(value)
@@ -56,6 +62,33 @@ def mark_of(cls: type, name: str) -> tuple[str, Any] | None:
             _refuse_hiding(found[:k], value, found[k + 1 :], name)
             return None
     return None
+
+
+def marked_names(cls: type, kind: str) -> tuple[str, ...]:
+    """The methods of a model's class that are marked as one kind, in the order of their declaration."""
+    names: tuple[str, ...] = getattr(cls, MARKED, {}).get(kind, ())
+    return names
+
+
+class MarkedNames:
+    """The same as an attribute of a class; unlike one that is assigned, it leaves a model's own of that name alone."""
+
+    def __init__(self, kind: str) -> None:
+        self._kind = kind
+
+    def __get__(self, model: object, cls: type) -> tuple[str, ...]:
+        return marked_names(cls, self._kind)
+
+
+def is_withdrawn(cls: type, base: type, name: str) -> bool:
+    """Whether a model's class does not inherit what one of its bases has under a name."""
+    return (base, name) in vars(cls).get(WITHDRAWN, ())
+
+
+def what_it_is(value: object) -> str:
+    """What a decorator has made of a function, such as "a rule"; empty if none has."""
+    kind = _marked(value)
+    return "" if kind is None else _WORDS[kind]
 
 
 def _marked(value: object) -> str | None:

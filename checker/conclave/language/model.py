@@ -11,14 +11,29 @@ from typing import TYPE_CHECKING, Any, ClassVar
 from conclave.base.deadline import keep_going
 from conclave.base.errors import ModelFault, ModelMistake, Position, UsageError
 from conclave.language import domains, types
+from conclave.language.additions import added, addition_warnings, refuse_idle_parameters, withdraw
 from conclave.language.bound_rules import Action, Rule, RuleParameter, bound_rules, rule_of_time
 from conclave.language.counters import Counting, counting
 from conclave.language.domains import Domain
 from conclave.language.fault_bounds import bounded, counters_of
 from conclave.language.initial_values import InitialKind, InitialValues, declared_values, initial_values
-from conclave.language.marks import INITIAL, INVARIANT, LEMMA, MARK, MEASURE, TEMPORAL, mark_of
+from conclave.language.marks import (
+    INITIAL,
+    INVARIANT,
+    KINDS,
+    LEMMA,
+    MARK,
+    MARKED,
+    MEASURE,
+    TEMPORAL,
+    MarkedNames,
+    is_withdrawn,
+    mark_of,
+)
 from conclave.language.network import Links, Network
 from conclave.language.network_view import NetworkView
+from conclave.language.overriding import overriding_warnings
+from conclave.language.own_code import is_environment_class
 from conclave.language.params import Parameter, Setting
 from conclave.language.party import OneParty, Parties, everybody
 from conclave.language.party_crashes import crash_rules, party_variables
@@ -28,6 +43,7 @@ from conclave.language.source_places import mistake_here, mistake_of, position_o
 from conclave.language.timers import RunningDown, tick, timers_of
 from conclave.language.types import Plain, Type
 from conclave.language.values import RecordMaker, Slot, TypeView, lift, stored
+from conclave.language.warnings import warn
 
 __all__ = ["Action", "InitialKind", "InitialValues", "Model", "Rule", "RuleParameter", "State", "position_of"]
 
@@ -66,7 +82,9 @@ class Model:
     initial_names: ClassVar[tuple[str, ...]] = ()
     temporal_names: ClassVar[tuple[str, ...]] = ()
     lemma_names: ClassVar[tuple[str, ...]] = ()
-    measure_names: ClassVar[tuple[str, ...]] = ()
+    measure_names = MarkedNames(MEASURE)
+
+    __has_check_environment__ = added("check_environment")
 
     counted: ClassVar[Mapping[str, str]] = {}
     """What ``conclave chance`` counts besides messages and steps, and by which step: ``{"rounds": "draw(i=0)"}``."""
@@ -80,16 +98,18 @@ class Model:
     @classmethod
     def _read_body(cls) -> None:
         """Note what the class and its bases declare."""
+        withdraw(cls)
         parameters: dict[str, Parameter] = {}
         variables: dict[str, Domain[Any]] = {}
         parties: dict[str, Parties] = {}
-        kinds = (MARK, INVARIANT, INITIAL, TEMPORAL, LEMMA, MEASURE)
-        marked: dict[str, dict[str, None]] = {kind: {} for kind in kinds}
+        marked: dict[str, dict[str, None]] = {kind: {} for kind in KINDS}
         tables: tuple[dict[str, Any], ...] = (parameters, variables, parties, *marked.values())
         for base in reversed(cls.__mro__):
             if base in (object, Model):
                 continue
             for name, value in vars(base).items():
+                if is_withdrawn(cls, base, name):
+                    continue
                 if name in _RESERVED:
                     raise ModelMistake(
                         f"{base.__name__}.{name}: this name belongs to Model", "choose another", _place_of(value)
@@ -133,16 +153,17 @@ class Model:
         cls.declared_parameters = parameters
         cls.declared_variables = variables | counters_of(cls, tuple(marked[MARK]), parameters)
         cls.declared_parties = parties
-        names = [tuple(found) for found in marked.values()]
-        cls.rule_names, cls.invariant_names, cls.initial_names, cls.temporal_names = names[:4]
-        cls.lemma_names, cls.measure_names = names[4:]
+        names = {kind: tuple(found) for kind, found in marked.items()}
+        setattr(cls, MARKED, names)
+        cls.rule_names, cls.invariant_names, cls.initial_names = names[MARK], names[INVARIANT], names[INITIAL]
+        cls.temporal_names, cls.lemma_names = names[TEMPORAL], names[LEMMA]
 
     def __init__(self, **parameters: Any) -> None:
         self._read_body()  # again: a notebook may have given the class another rule since
         put = self.__dict__.__setitem__
         sizes = parameters.pop(SIZES, {})
         put("parameters", self._bind(parameters) | ({SIZES: sizes} if sizes else {}))
-        put("_given", tuple(parameters))
+        put("__given__", tuple(parameters))
         put("_resolved", {})
         put("_sent", [])
         for name, parameter in self.declared_parameters.items():
@@ -205,7 +226,10 @@ class Model:
                 raise mistake from None
         put("initial_values", values)
         put("rules", tuple(bounded(rule, self, values) for rule in self.rules))
-        self.check_environment()
+        refuse_idle_parameters(self, [rule.bound for rule in self.rules])
+        _check_environment(self)
+        for warning in (*overriding_warnings(type(self)), *addition_warnings(type(self))):
+            warn(self, warning)
         first = next(self.initial_states(), None)
         if first is None:
             raise ModelMistake(
@@ -238,7 +262,7 @@ class Model:
     """All parties that are no nodes."""
     initial_values: dict[str, InitialValues]
     _timers: list[RunningDown]
-    _given: tuple[str, ...]
+    __given__: tuple[str, ...]
     """The parameters that were given, in their order."""
     _sent: list[tuple[str, Plain, Plain, Plain, bool]]
     """Messages sent since the list was last emptied: network, source, target, message, and whether it vanished."""
@@ -381,6 +405,14 @@ class Model:
                 raise mistake_of(problem, name, declaration.position) from None
             self._resolved[id(declaration)] = found
         return found
+
+
+def _check_environment(model: Model) -> None:
+    """Call ``check_environment``; that of the environment, where the model has the name for something of its own."""
+    owner: Any = type(model)
+    if not model.__has_check_environment__:
+        owner = next(base for base in owner.__mro__ if is_environment_class(base) and "check_environment" in vars(base))
+    owner.check_environment(model)
 
 
 def _combinations(values: Sequence[InitialValues]) -> Iterator[State]:

@@ -17,13 +17,15 @@ def names_in(code: CodeType) -> Iterator[str]:
 def names_reached(cls: type, methods: Iterable[str]) -> set[str]:
     """The names in some methods of a class, and in whatever they may call."""
     found: set[str] = set()
+    read: set[FunctionType] = set()
     waiting: list[str | FunctionType] = list(methods)
     while waiting:
         one = waiting.pop()
         if isinstance(one, str) and one not in found:
             found.add(one)
             waiting += [vars(base)[one] for base in cls.__mro__ if isinstance(vars(base).get(one), FunctionType)]
-        elif isinstance(one, FunctionType):
+        elif isinstance(one, FunctionType) and one not in read:  # functions of a module may call each other
+            read.add(one)
             names = set(names_in(one.__code__)) - found
             waiting += names
             waiting += [one.__globals__[name] for name in names if isinstance(one.__globals__.get(name), FunctionType)]

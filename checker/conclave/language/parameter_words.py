@@ -83,7 +83,7 @@ def shown_parameters(model: Model) -> dict[str, str]:
     known = model.declared_parameters
     return {
         name: known[name].show(model.parameters[name])
-        for name in dict.fromkeys([*model._given, *known])
+        for name in dict.fromkeys([*model.__given__, *known])
         if name == "n" or known[name].show(model.parameters[name]) != known[name].show(known[name].default)
     }
 

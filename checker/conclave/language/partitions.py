@@ -7,6 +7,7 @@ from itertools import product
 from typing import Any
 
 from conclave.base.errors import UsageError
+from conclave.language.additions import added
 from conclave.language.crashes import Crashes
 from conclave.language.domains import Among, Bool, Map, Range, Var
 from conclave.language.params import UNLIMITED, Param
@@ -46,6 +47,9 @@ class Partitions(Crashes):
     each as an initial state.
     """
 
+    __has_cut_links__ = added("cut_links", "cut_for_good", "cut_links_left", "cut_link")
+    __has_has_link__ = added("has_link")
+
     partitions = Param(0, "partitions of the network in a run", least=0, unlimited=True)
     broken_links = Param(0, "times a link fails in one direction in a run", least=0, unlimited=True)
     cut_links = Param(0, "links permanently cut in one direction in a run", least=0, unlimited=True)
@@ -63,11 +67,15 @@ class Partitions(Crashes):
         """Whether what ``i`` sends gets to ``j``."""
         if i not in self.Node or j not in self.Node:
             return True
-        return self.has_link(i, j) and not self.broken[i][j] and not self.cut_for_good[i][j]
+        is_there = self.has_link(i, j) if self.__has_has_link__ else Partitions.has_link(self, i, j)
+        return is_there and not self.broken[i][j] and not (self.__has_cut_links__ and self.cut_for_good[i][j])
 
     def are_linked(self, i: int, j: int) -> bool:
         """Whether two nodes can talk to each other, sooner or later: their link may be broken for a while."""
-        return self.has_link(i, j) and not self.cut_for_good[i][j] and not self.cut_for_good[j][i]
+        is_there = self.has_link(i, j) if self.__has_has_link__ else Partitions.has_link(self, i, j)
+        if not self.__has_cut_links__:
+            return is_there
+        return is_there and not self.cut_for_good[i][j] and not self.cut_for_good[j][i]
 
     def has_link(self, i: int, j: int) -> bool:
         """Whether there is a link between two nodes in this topology."""

@@ -90,7 +90,7 @@ def resized(model: M, sizes: Mapping[str, int]) -> M:
     """The same configuration with other sizes; raises ``ModelMistake`` where its types cannot be so large."""
     bound: Any = model
     again = type(model)(**{**bound.parameters, SIZES: {**enlarged(model), **sizes}})
-    vars(again)["_given"] = bound._given
+    vars(again)["__given__"] = bound.__given__
     return again
 
 

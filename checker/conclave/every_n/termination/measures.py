@@ -16,7 +16,7 @@ from conclave.every_n.translation.signature import Kind, Term, as_term, is_term,
 from conclave.every_n.translation.steps import Rules, Step
 from conclave.every_n.translation.vocabulary import Variable
 from conclave.language.fault_bounds import bound_of
-from conclave.language.marks import mark_of
+from conclave.language.marks import MEASURE, mark_of, marked_names
 from conclave.language.model import Model
 from conclave.language.source_places import position_of
 
@@ -83,7 +83,8 @@ class Measure:
 
 def measures_of(model: Model, rules: Rules) -> list[Measure]:
     """All that runs out, the most important first. Raises ``ModelMistake`` where a measure cannot be translated."""
-    return [*_of_environment(model, rules), *(_declared(type(model), name, rules) for name in model.measure_names)]
+    declared = (_declared(type(model), name, rules) for name in marked_names(type(model), MEASURE))
+    return [*_of_environment(model, rules), *declared]
 
 
 def _of_environment(model: Model, rules: Rules) -> Iterator[Measure]:

@@ -1,0 +1,152 @@
+"""Every public method of every base class, as a user's own rule: nothing of the environment is lost without a word."""
+
+from __future__ import annotations
+
+import importlib
+import inspect
+import pkgutil
+from functools import cache
+
+import pytest
+
+import conclave
+import conclave.models
+from conclave import Coordination, Election, Model
+from conclave.errors import ModelMistake
+from conclave.language.additions import is_own
+from conclave.language.overriding import is_marked, lost_steps, overriding_warnings
+from conclave.language.own_code import returns_nothing
+from conclave.language.warnings import warnings_of
+from conclave.models.bully import Bully
+from conclave.models.patroni import Patroni
+from conclave.runs.environment import scope_in_words
+from tests.language.own_names import ROLES, derive, meaning
+
+BASES = [one for name in dir(conclave) if isinstance(one := getattr(conclave, name), type) and issubclass(one, Model)]
+METHODS = sorted(
+    {
+        (Coordination if issubclass(base, Coordination) else Election if issubclass(Election, base) else cls, name)
+        for cls in BASES
+        for base in cls.__mro__
+        for name, value in vars(base).items()
+        if inspect.isfunction(value) and not name.startswith("_") and base.__module__.startswith("conclave.language.")
+    },
+    key=lambda pair: (pair[0].__name__, pair[1]),
+)
+STEPS = [(base, name) for base, name in METHODS if name in base.rule_names]
+HOOKS = [
+    (base, name)
+    for base, name in METHODS
+    if name not in base.rule_names
+    and (name.startswith(("on_", "forget", "wake")) or "override" in (getattr(base, name).__doc__ or "").lower())
+]
+
+TIMED = """
+    clock = Timer(Election.Node, most=1, initial=1)
+    @rule(i=Election.Node, prompt=True, may_hang=True)
+    def ring(self, i):
+        when(self.clock[i] == 0 and self.level[i] == 1)
+        self.level[i] = 2
+"""
+FAULTS = {"crashes": 1, "restarts": 1, "pauses": 1, "hangs": 1, "drift": 1, "partitions": 1, "wrong_suspicions": 1}
+
+
+def named(one):
+    return getattr(one, "__name__", one)
+
+
+def bound(base, body, name="something_else"):
+    more = {"crashes": 1, "restarts": 1, "cuts": 1} if base is Coordination else FAULTS
+    return derive(base, TIMED + body, name)(n=2, **more)
+
+
+def shape(model, name="something_else"):
+    """The steps that leave each of the first states, in whichever order the rules are declared."""
+    return sorted(sorted(step.partition(" ->")[0] for step in steps) for steps in meaning(model, name, depth=3))
+
+
+@cache
+def renamed(base, body):
+    return shape(bound(base, body))
+
+
+def test_the_inspection_finds_steps_and_hooks():
+    assert {"restart", "pause", "expire", "heal", "gain_tick"} <= {name for _, name in STEPS}
+    assert {"forget", "wake", "on_expired", "forget_party", "check_parameters"} <= {name for _, name in HOOKS}
+
+
+@pytest.mark.parametrize("role", ["rule", "fault"])
+def test_a_method_as_an_own_step_changes_nothing_or_is_reported(role):
+    for base, name in METHODS:
+        try:
+            model = bound(base, ROLES[role], name)
+        except (ModelMistake, conclave.errors.UsageError):
+            assert base is not Coordination and (hasattr(Model, name) or name == "cut_link")
+            continue
+        if not any(one.problem.startswith(f"{name} ") and one.position.line > 5 for one in warnings_of(model)):
+            assert name not in base.rule_names or is_own(type(model), name), name
+            assert shape(model, name) == renamed(base, ROLES[role]), name
+
+
+@pytest.mark.parametrize(("base", "name"), STEPS, ids=named)
+def test_the_remedies_end_the_warning(base, name):
+    arguments = ", ".join(list(inspect.signature(getattr(base, name)).parameters)[1:])
+    method = f"    def {name}(self, {arguments}):\n        self.level[0] = 1\n"
+    for loud in (method, f"    {name} = None"):
+        assert [one.position.line >= 5 for one in overriding_warnings(derive(base, TIMED + loud))] == [True]
+    for quiet in (
+        f"{method}        super().{name}({arguments})",
+        f"{method}        Base.{name}(self, {arguments})",
+        f"    @override\n{method}",
+        f"{method}    {name}.__override__ = True",  # what typing.override does
+        f"    {name} = override(None)",
+        f"    another = Base.{name}\n    {name} = None",
+    ):
+        assert list(overriding_warnings(derive(base, TIMED + quiet))) == [], quiet
+
+
+@pytest.mark.parametrize(("base", "name"), HOOKS, ids=named)
+def test_hooks_are_empty(base, name):
+    for cls in (Election, Coordination):
+        hook = getattr(cls, name, getattr(base, name))
+        assert returns_nothing(hook) and not hook.__code__.co_names
+
+
+@pytest.mark.parametrize("call", ["pass", "super().forget(i)"])
+def test_a_session_ends_whatever_forget_does(call):
+    body = f"    def forget(self, i):\n        {call}"
+    with_hook, without = (meaning(derive(Coordination, one)(n=2, crashes=1, restarts=1)) for one in (body, ""))
+    assert with_hook == without and any(step.startswith("expire") for steps in without for step in steps)
+
+
+def test_a_part_of_a_step_is_not_lost_either():
+    (warning,) = overriding_warnings(derive(Coordination, ROLES["procedure"], "end_session"))
+    assert "Coordination.end_session" in warning.problem
+
+
+def test_variants_of_algorithms_and_shipped_models_get_no_warning():
+    assert not list(overriding_warnings(derive(Bully, "    def notice(self, i):\n        when(False)")))
+    assert not list(overriding_warnings(derive(Patroni, "    def resume(self, i):\n        when(False)")))
+    for module in pkgutil.walk_packages(conclave.models.__path__, "conclave.models."):
+        for cls in vars(importlib.import_module(module.name)).values():
+            if isinstance(cls, type) and issubclass(cls, Model):  # marked, so that a copy has no warning either
+                assert all(is_marked(one.owner, one.name) for one in lost_steps(cls))
+
+
+@pytest.mark.parametrize(
+    ("body", "words"),
+    [
+        ("", "at most 1 crash, at most 1 restart"),
+        (ROLES["rule"], "at most 1 crash, without the environment's restart"),
+        ("    restart = None", "at most 1 crash, without the environment's restart"),
+        ("    @override" + ROLES["rule"], "at most 1 crash"),
+        (
+            ROLES["fault"],
+            "restarts=1, at most 1 crash, the model's own faults (restart), without the environment's restart",
+        ),
+        ("    @override" + ROLES["fault"], "at most 1 crash, at most 1 restart, the model's own faults (restart)"),
+    ],
+)
+def test_the_scope_names_the_steps_that_are_there(body, words):
+    model = derive(Election, body, "restart")(n=2, crashes=1, restarts=1)
+    assert scope_in_words(model) == f"all interleavings, n=2, {words}"
