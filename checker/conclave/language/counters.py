@@ -184,10 +184,11 @@ def lowest_numbers(model: Any) -> dict[CounterType, int]:
     return lowest
 
 
-def forgotten(model: Any) -> tuple[Plain, ...]:
+def forgotten(model: Any, lowest: Mapping[CounterType, int] | None = None) -> tuple[Plain, ...]:
     """The present state of a model, in which nodes that are down for good have the lowest numbers."""
     state = list(model.dump())
-    lowest = lowest_numbers(model) if model.counting else {}
+    if lowest is None:
+        lowest = lowest_numbers(model) if model.counting else {}
     for one in model.counting:
         lost = lost_in(model, one)
         if lost:
@@ -200,7 +201,8 @@ def lowest_form(model: Any) -> tuple[Plain, ...]:
     """The present state of a model in its lowest form."""
     if not model.counting:
         return tuple(model.dump())
-    state, lowest = list(forgotten(model)), lowest_numbers(model)
-    for one in model.counting:
+    lowest = lowest_numbers(model)
+    state = list(forgotten(model, lowest))
+    for one in model.counting if any(lowest.values()) else ():
         state[one.place] = moved(one.type, state[one.place], lambda counter, number: number - lowest.get(counter, 0))
     return tuple(state)

@@ -20,9 +20,10 @@ from conclave.language.model import State
 from conclave.language.rules import Fairness as Owed
 from conclave.language.steps import Step
 from conclave.language.types import CounterType, FifoLeaf
+from conclave.liveness.components import strong_components
 from conclave.liveness.decide import Result, check
 from conclave.liveness.fairness import Fairness
-from conclave.liveness.graph import STUTTER, BoolArray, Graph
+from conclave.liveness.graph import STUTTER, BoolArray, Graph, GraphArrays
 from conclave.liveness.horizon import OUTSIDE, WAY_OUT, up_to_horizon
 from conclave.liveness.labels import Labels, heads_replaced
 from conclave.liveness.lasso import Lasso, Steps
@@ -30,6 +31,7 @@ from conclave.liveness.moments import some_moment
 from conclave.liveness.stuttering import Resting, resting, restless
 from conclave.liveness.valuation import Valuation
 from conclave.liveness.way_out import StepsBeyond, WayOut, steps_beyond
+from conclave.runs.horizon import HORIZONS
 from conclave.runs.progress import Progress, Watcher
 from conclave.search.exploration import Exploration
 
@@ -65,7 +67,11 @@ class RunGraph:
         report = None if request.watcher is None else _reporter(exploration, request.watcher)
         raw = build_graph(search, request.threads, report)
         self._beyond = self._steps_beyond()
-        self.labels = Labels(exploration.system, raw.labels, _messages(exploration, raw.offsets), self._beyond.places)
+        self._all_runs_end = bool(exploration.model.counting) and _is_acyclic(raw, self._first_horizon)
+        """Known only where that saves much: nothing grows forever then, and fairness need not tell messages apart."""
+        is_plain = self._all_runs_end and not self._beyond.places
+        messages = None if is_plain else _messages(exploration, raw.offsets)
+        self.labels = Labels(exploration.system, raw.labels, messages, self._beyond.places)
         self.graph = Graph.of(replace(raw, labels=self.labels.of_transitions))
         self._values: dict[Atom, Values] = {}
         self._named: dict[str, BoolArray] = {}
@@ -80,7 +86,7 @@ class RunGraph:
     def raising(self) -> dict[CounterType, BoolArray]:
         """By kind of endless numbers: for each transition whether the lowest grows."""
         exploration, kinds = self.exploration, kinds_of(self.exploration.model)
-        if not kinds:
+        if not kinds or self._all_runs_end:
             return {}
         raises = [instance.raises or Terms().int(0) for instance in exploration.system.instances]
         found = weigh_transitions(exploration, raises, self.graph.offsets)
@@ -172,7 +178,16 @@ class RunGraph:
         def code_of(step: Beyond) -> Expr | None:
             return heads.get(step.block.queue) if step.message_code is None else step.message_code
 
-        return steps_beyond(self.exploration.system, self._masks, code_of)
+        system = self.exploration.system
+        if system.horizon and not self.exploration.search.all_in_memory.taken[-len(HORIZONS) :].any():
+            system = replace(system, beyond=())
+        return steps_beyond(system, self._masks, code_of)
+
+    @property
+    def _first_horizon(self) -> int:
+        """The labels from this one on lead nowhere."""
+        system = self.exploration.system
+        return system.rule_start[-1 - len(HORIZONS)] if system.horizon else system.labels
 
     def _masks(self, predicates: Sequence[Predicate]) -> NDArray[np.uint64]:
         from conclave.search.memory.state_graph import evaluate
@@ -217,6 +232,16 @@ class RunGraph:
         """A lasso as the model has it: its steps, and how many of them come before the loop."""
         initial, steps = self.run(lasso.initial, (*lasso.prefix, *lasso.loop))
         return initial, steps, len(steps) if lasso.stutters else len(lasso.prefix)
+
+
+def _is_acyclic(graph: GraphArrays, first_horizon: int) -> bool:
+    """Whether no run goes on forever, steps that lead nowhere aside."""
+    states = graph.offsets.size - 1
+    _, _, bounds = strong_components(graph.offsets, graph.targets, np.zeros(states, np.int32), graph.initial)
+    if bounds.size - 1 < states:
+        return False
+    sources = np.repeat(np.arange(states, dtype=np.uint32), np.diff(graph.offsets))
+    return bool((graph.labels[sources == graph.targets] >= first_horizon).all())
 
 
 def room_beside(states: int, transitions: int, used: int, memory: int) -> int:

@@ -155,11 +155,12 @@ class Weights:
     def __init__(self, native: Native, values: Sequence[Expr]) -> None:
         system = native.system
         # A step that changes nothing and whose label is the number: its label is 0, plus the number as a message code.
+        are_raises = all(one.raises in (None, value) for one, value in zip(system.instances, values, strict=True))
         weighed = [
-            replace(instance, label=0, updates={}, message_code=value)
-            for instance, value in zip(system.instances, values, strict=True)
+            replace(one, label=0, updates={}, message_code=value, unlowered=one.unlowered if are_raises else None)
+            for one, value in zip(system.instances, values, strict=True)
         ]
         module = Module()
-        add_step(module, replace(system, instances=tuple(weighed)), native.layout)
+        add_step(module, replace(system, instances=tuple(weighed)), native.layout, are_raises)
         self._code = MachineCode(module.text(), optimized=False)
         self.address = self._code.address("step")

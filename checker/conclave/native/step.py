@@ -3,6 +3,9 @@
 The instances follow each other in the order of their labels. Each is a guard, and behind it, where only a step
 that is enabled gets, the checks and the changes: the words of the state are copied, and those words rewritten
 that hold a cell that changes. A successor that nobody wants to know is written over by the next one.
+
+Where there are endless numbers, one function brings all successors to their lowest form. It rewrites nearly every cell,
+but most often sees at once that there is nothing to do.
 """
 
 from __future__ import annotations
@@ -11,12 +14,13 @@ from collections.abc import Mapping, Sequence
 
 from conclave.base.deadline import keep_going
 from conclave.compiler.expr import Expr, Kind, Op, all_below
-from conclave.compiler.system import Instance, TransitionSystem
+from conclave.compiler.system import Instance, Lowering, TransitionSystem
 from conclave.native.assembly import Function, Module, half, word
 from conclave.native.expressions import NativeTranslator
 from conclave.native.kernels.structs import GROUP_BITS
 from conclave.native.layout import BitField, Layout
 from conclave.native.queues import WORD
+from conclave.native.short_circuit import branch, lazily
 
 CHUNK = 32
 """Instances in one function: LLVM takes longer for one large function than for several."""
@@ -25,19 +29,25 @@ _COUNTS = "{ i64, i64 }"
 
 CHEAP = 10
 """Expressions in a condition that is evaluated whether or not the others hold."""
+HUGE = 300
+"""A disjunction with more, such as that any step leads beyond the horizon, is evaluated only as far as needed."""
 
 
-def add_step(module: Module, system: TransitionSystem, layout: Layout) -> None:
+def add_step(module: Module, system: TransitionSystem, layout: Layout, tells_raises: bool = False) -> None:
     """Write ``int64 step(const uint64* state, uint64* out, uint32* labels, uint64 skip, const uint32* kinds)``.
 
     It writes the label of each step to ``labels``, and the successor to ``out``; the successor is left out where
     ``skip`` has the bit whose number is in the lowest ``GROUP_BITS`` bits of the first label's entry in ``kinds``.
     It returns how many labels there are, and, in the upper half of the number, how many successors were left out; or
     -1 if the model is at fault in this state.
+
+    tells_raises: an instance with ``unlowered`` gets what the lowering raises in place of its label.
     """
+    if system.lowering is not None and any(is_lowered_apart(one, layout) for one in system.instances):
+        _add_lower(module, system.lowering(), layout)
     chunks = [system.instances[k : k + CHUNK] for k in range(0, len(system.instances), CHUNK)]
     for number, chunk in enumerate(chunks):
-        _Chunk(module, layout, number).write(chunk)
+        _Chunk(module, layout, number, tells_raises).write(chunk)
     function = Function(module, "i64 @step(ptr %state, ptr %out, ptr %labels, i64 %skip, ptr %kinds)")
     made = left_out = "0"
     for number in range(len(chunks)):
@@ -59,14 +69,35 @@ def add_step(module: Module, system: TransitionSystem, layout: Layout) -> None:
     module.add(function)
 
 
+def is_lowered_apart(instance: Instance, layout: Layout) -> bool:
+    """Whether the state before the lowering can be written: a cell that is always lowered to 0 has no place."""
+    return instance.unlowered is not None and instance.unlowered.keys() <= layout.places.keys()
+
+
+def _add_lower(module: Module, lowering: Lowering, layout: Layout) -> None:
+    """Write ``lower``, which brings a state to its lowest form in its place, and returns ``raises``."""
+    function = Function(module, "internal fastcc i64 @lower(ptr %state) noinline nounwind")
+    translator = NativeTranslator(function, layout)
+    branch(translator, lowering.is_lowest, "stays", "falls")
+    function.start("stays")
+    function.do("ret i64 0")
+    function.start("falls")
+    raises = translator.one(lowering.raises)
+    updates = {number: value for number, value in lowering.updates.items() if number in layout.places}
+    for number, value in changed_words(translator, updates).items():
+        function.do(f"store i64 {value}, ptr {function.value(f'getelementptr i64, ptr %state, i64 {number}')}, align 8")
+    function.do(f"ret i64 {raises}")
+    module.add(function)
+
+
 class _Chunk:
     """Some instances as a function that gets, and returns, how many steps there are so far and how many left out.
 
     Instead of the first it returns -1 for a fault.
     """
 
-    def __init__(self, module: Module, layout: Layout, number: int) -> None:
-        self.layout = layout
+    def __init__(self, module: Module, layout: Layout, number: int, tells_raises: bool) -> None:
+        self.layout, self.tells_raises = layout, tells_raises
         self.function = Function(
             module,
             f"internal fastcc {_COUNTS} @chunk{number}(ptr noalias readonly %state, ptr noalias %out, "
@@ -129,11 +160,17 @@ class _Chunk:
         self.left_out = function.value(f"phi i64 {left}[ {left_out}, %{last} ]")
 
     def _all(self, conditions: Sequence[Expr]) -> str:
-        values = [self.translator.one(condition) for condition in conditions]
+        values = [self._value(condition) for condition in conditions]
         found = values[0]
         for value in values[1:]:
             found = self.function.value(f"and i1 {found}, {value}")
         return found
+
+    def _value(self, condition: Expr) -> str:
+        is_huge = condition.op is Op.OR and condition not in self.translator.at_hand
+        if is_huge and len(all_below([condition])) > HUGE:
+            return lazily(self.translator, condition)
+        return self.translator.one(condition)
 
     def _is_left_out(self, instance: Instance) -> str:
         """1 or 0: a branch that nobody can foresee would take longer than to write what is not wanted."""
@@ -145,7 +182,8 @@ class _Chunk:
 
     def _successor(self, instance: Instance) -> None:
         function, words = self.function, self.layout.words
-        changed = changed_words(self.translator, instance.updates)
+        unlowered = instance.unlowered if is_lowered_apart(instance, self.layout) else None
+        changed = changed_words(self.translator, instance.updates if unlowered is None else unlowered)
         written = function.value(f"sub i64 {self.made}, {self.left_out}")
         at = function.value(f"mul i64 {written}, {words}") if words > 1 else written
         target = function.value(f"getelementptr i64, ptr %out, i64 {at}")
@@ -158,7 +196,10 @@ class _Chunk:
             place = function.value(f"getelementptr i64, ptr {target}, i64 {number}") if number else target
             function.do(f"store i64 {value}, ptr {place}, align 8")
         label = half(instance.label)
-        if instance.message_code is not None:
+        raises = None if unlowered is None else function.value(f"call fastcc i64 @lower(ptr {target})")
+        if raises is not None and self.tells_raises:
+            label = function.value(f"trunc i64 {raises} to i32")
+        elif instance.message_code is not None:
             code = function.value(f"trunc i64 {self.translator.one(instance.message_code)} to i32")
             label = function.value(f"add i32 {code}, {label}")
         place = function.value(f"getelementptr i32, ptr %labels, i64 {self.made}")

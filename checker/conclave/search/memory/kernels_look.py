@@ -103,8 +103,13 @@ def weigh_states(
     transitions is not that of the graph is returned, or -1.
     """
     numbers = scratch.labels
+    brought = BATCH
     for state in range(begin, end):
-        here = bring_state(control, scratch, index, state)
+        if brought == BATCH:
+            bring(control, scratch, control.shards[index].roots, state, min(BATCH, end - state))
+            brought = 0
+        here = here_of(control, scratch, brought)
+        brought += 1
         got = call_step(weigh, here, scratch.out, int(numbers), 0, int(control.kind_of))
         first = offsets[state - begin]
         if first + got != offsets[state - begin + 1]:

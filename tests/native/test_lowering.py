@@ -1,0 +1,50 @@
+"""Steps that share one lowering do what the steps do that have it written out, as Z3 and the pages get them."""
+
+import random
+from dataclasses import replace
+
+import numpy as np
+import pytest
+
+from conclave.checking.find_model import find_model
+from conclave.compiler.compile import compile_model
+from conclave.compiler.evaluate_expr import evaluate
+from conclave.compiler.expr import Terms
+from conclave.native import step
+from conclave.native.compiled import Native, Weights
+from conclave.native.successors import successors
+from conclave.search.memory.label_kinds import Kinds
+
+MODELS = [
+    ("lamport", {"n": 2, "crashes": 1, "spread": 3, "idle_ticks": 4}),
+    ("paxos", {"n": 2, "crashes": 1, "wrong_suspicions": 2}),
+    ("raft", {"n": 3, "crashes": 1}),
+]
+
+
+@pytest.mark.parametrize(("name", "parameters"), MODELS)
+def test_on_random_runs(name, parameters, monkeypatch):
+    monkeypatch.setattr(step, "HUGE", 0)  # and every disjunction is evaluated lazily
+    system = compile_model(find_model(name)(**parameters))
+    shared = Native(system, optimized=False)
+    raises = [one.raises or Terms().int(0) for one in system.instances]
+    weights = Weights(shared, raises)
+    monkeypatch.undo()
+    written_out = replace(system, instances=tuple(replace(one, unlowered=None) for one in system.instances))
+    plain, kinds = Native(written_out, optimized=False), Kinds(np.array(system.rule_start, np.uint32)).of
+    assert "@lower" in shared.assembly and "@lower" not in plain.assembly
+    rng, raised = random.Random(name), 0
+    for _ in range(10):
+        state = shared.initial[0]
+        for _ in range(25):
+            found, labels = successors(shared.step, state, shared.fanout, kinds.ctypes.data)
+            expected, its_labels = successors(plain.step, state, plain.fanout, kinds.ctypes.data)
+            assert np.array_equal(found, expected) and np.array_equal(labels, its_labels)
+            values = evaluate([*(one.guard for one in system.instances), *raises], shared.layout.unpack(state))
+            wanted = [value for able, value in zip(values, values[len(raises) :], strict=False) if able]
+            assert successors(weights.address, state, shared.fanout, kinds.ctypes.data)[1].tolist() == wanted
+            raised += any(wanted)
+            if not len(found):
+                break
+            state = rng.choice(list(found)).copy()
+    assert raised
