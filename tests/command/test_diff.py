@@ -72,7 +72,7 @@ def test_what_has_changed_since_a_commit(repository: Path, capsys: pytest.Captur
     assert main(["diff", "--since", "main", "--summary", "summary.md"]) == DIFFERENT
     out = capsys.readouterr().out
     assert "small: holds → violated in 4 steps" in out
-    assert "Possible now, and not before: small is violated" in out
+    assert "Possible only in the new version: the run below, at whose end small becomes violated" in out
     summary = (tmp_path / "summary.md").read_text()
     assert "**1 of 1 configurations have changed**" in summary
     assert "small: holds → violated in 4 steps" in summary
@@ -106,8 +106,10 @@ def test_a_run_that_ends_sooner(repository: Path, capsys: pytest.CaptureFixture[
     repository.write_text(MODEL.replace("Param(3)", "Param(2)"))
     assert main(["diff", "main:counter.py:Counter", "counter.py", "--seen", "properties,x"]) == DIFFERENT
     out = capsys.readouterr().out
-    assert "Possible before, and not now: x: 1 → 2, and the run goes on\n" in out
-    assert "Possible now, and not before: nothing more can happen; x: 1 → 2\n" in out
+    assert (
+        "the old version: the run below, at whose end x changes from 1 to 2; the run goes on, where it may end" in out
+    )
+    assert "the new version: the run below, at whose end no step is enabled; x changes from 1 to 2\n" in out
 
 
 def test_a_run_that_breaks_two_properties_is_drawn_once(repository: Path, capsys: pytest.CaptureFixture[str]) -> None:
@@ -116,7 +118,7 @@ def test_a_run_that_breaks_two_properties_is_drawn_once(repository: Path, capsys
     git("commit", "-am", "Say it twice")
     repository.write_text(MODEL.replace("Param(3)", "Param(4)") + same)
     assert main(["diff", "main:counter.py:Counter", "counter.py"]) == DIFFERENT
-    assert "  small and still small are violated now:\n" in capsys.readouterr().out
+    assert "  small and still small are violated in the new version:\n" in capsys.readouterr().out
 
 
 def test_variables_are_seen_if_asked_for(repository: Path, capsys: pytest.CaptureFixture[str]) -> None:
@@ -124,7 +126,7 @@ def test_variables_are_seen_if_asked_for(repository: Path, capsys: pytest.Captur
     words = ["diff", "main:counter.py:Counter", "counter.py"]
     assert main(words) == EXPECTED
     assert main([*words, "--seen", "x"]) == DIFFERENT
-    assert "Possible now, and not before: x: 0 → 3" in capsys.readouterr().out
+    assert "at whose end x changes from 0 to 3" in capsys.readouterr().out
 
 
 @pytest.mark.parametrize(
@@ -132,7 +134,7 @@ def test_variables_are_seen_if_asked_for(repository: Path, capsys: pytest.Captur
     [
         ([], "give two versions to compare, or --since COMMIT"),
         (["bully"], "give two versions to compare, or --since COMMIT"),
-        (["nowhere:counter.py", "counter.py"], "git archive: "),
+        (["nowhere:counter.py", "counter.py"], "there is no commit nowhere in "),
         (["main:other.py", "counter.py"], "there is no other.py in main"),
         (["main:counter.py", "counter.py", "--seen", "y"], "Counter has no variable y"),
     ],

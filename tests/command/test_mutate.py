@@ -59,7 +59,7 @@ def test_what_nobody_would_notice(file: Path, capsys: pytest.CaptureFixture[str]
   counter.py:19:9  a variable is not set
     - self.rested = True
     + pass
-    behaves differently in 'to three', so a property could catch it: only without it, in step 4: nothing more can happen
+    behaves differently in 'to three', so a property could catch it: only without it, in step 4: no step is enabled
 """
         in out
     )

@@ -18,13 +18,13 @@ import time
 from collections.abc import Iterator
 from dataclasses import dataclass
 from functools import cache
-from importlib.util import cache_from_source, resolve_name
+from importlib.util import resolve_name
 from itertools import accumulate
 from pathlib import Path
 from types import ModuleType
 
 from conclave.checking.corrections import corrections_of
-from conclave.checking.sibling_modules import is_of_a_user, neighbor
+from conclave.checking.sibling_modules import has_stale_bytecode, is_of_a_user, neighbor
 from conclave.language.model import Model
 from conclave.language.source_places import SHIPPED
 from conclave.search.persistence import Source
@@ -78,7 +78,7 @@ def dependencies_of(model: type[Model]) -> Dependencies:
             continue
         are_all &= not any(isinstance(node, ast.Name) and node.id in _OPEN for node in ast.walk(tree))
         for name, is_module in _imported(tree, module.__package__ or "", folder):
-            if name in found or _is_of_the_checker(name):
+            if name in found or is_of_the_checker(name):
                 continue
             other = _module(folder, name)
             if other is None:
@@ -133,7 +133,8 @@ def _imported(tree: ast.AST, package: str, folder: Path) -> Iterator[tuple[str, 
             yield from ((part, True) for part in accumulate(name.split("."), "{}.{}".format))
 
 
-def _is_of_the_checker(name: str) -> bool:
+def is_of_the_checker(name: str) -> bool:
+    """Whether a module belongs to Conclave, and is none of the shipped models."""
     top, _, below = name.partition(".")
     return top == "conclave" and below.partition(".")[0] != "models"
 
@@ -153,10 +154,6 @@ def is_as_loaded(path: Path) -> bool:
         now = path.stat()
         if now.st_ctime_ns > _STARTED - _GRAIN:
             return False
-        bytecode = Path(cache_from_source(path))
-        if bytecode.stat().st_mtime_ns >= now.st_mtime_ns:
-            return True
-        with bytecode.open("rb") as file:  # of an older text, which Python does not notice within the same second
-            return int.from_bytes(file.read(12)[8:], "little") != int(now.st_mtime)
+        return not has_stale_bytecode(path)
     except FileNotFoundError:
-        return path.exists()
+        return False

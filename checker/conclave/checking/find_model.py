@@ -179,7 +179,8 @@ def forget_edited() -> None:
     """Have a model loaded anew whose file has been edited since, or one that it imports from beside it."""
     for name, texts in list(_read.items()):
         if any(_text(file) != text for file, text in texts.items()):
-            del _read[name], sys.modules[name]
+            del _read[name]
+            sys.modules.pop(name, None)
             forget_neighbors(next(iter(texts)).parent)
 
 

@@ -6,16 +6,21 @@ import os
 import sys
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
+from functools import cache
 from importlib.machinery import (
+    BYTECODE_SUFFIXES,
     EXTENSION_SUFFIXES,
     SOURCE_SUFFIXES,
     ExtensionFileLoader,
     FileFinder,
     SourceFileLoader,
+    SourcelessFileLoader,
 )
+from importlib.util import cache_from_source
 from pathlib import Path
 from types import CodeType, ModuleType
 
+from conclave.base.sent_files import PACKAGE
 from conclave.language.source_places import LIBRARIES
 
 _known: dict[Path, dict[str, ModuleType]] = {}
@@ -43,19 +48,43 @@ class FromSource(SourceFileLoader):
         return code
 
 
+class _FromFreshBytecode(FromSource):
+    """For modules that stand elsewhere, which may be many: Python's bytecode, unless it is of another text."""
+
+    def get_code(self, fullname: str) -> CodeType:
+        code = None if has_stale_bytecode(Path(self.path)) else SourceFileLoader.get_code(self, fullname)
+        return code or super().get_code(fullname)
+
+
+def has_stale_bytecode(path: Path) -> bool:
+    """Whether Python would take the bytecode of an older text of a file, as it does within the same second."""
+    bytecode = Path(cache_from_source(path))
+    try:
+        now = path.stat()
+        with bytecode.open("rb") as file:
+            is_older = os.fstat(file.fileno()).st_mtime_ns < now.st_mtime_ns
+            return is_older and int.from_bytes(file.read(12)[8:], "little") == int(now.st_mtime)
+    except OSError:
+        return False
+
+
 @contextmanager
 def _read_from_source(places: list[Path]) -> Iterator[None]:
     """While the block runs, what stands in these folders or below is imported from its source; no libraries are."""
 
+    def is_of_user(path: str) -> bool:
+        return not is_library(path) and not Path(path).is_relative_to(PACKAGE) and os.path.isdir(path)
+
     def finder(path: str) -> FileFinder:
-        if path.startswith(LIBRARIES) or not any(Path(path).is_relative_to(place) for place in places):
+        if not is_of_user(path):
             raise ImportError
-        return FileFinder(path, (ExtensionFileLoader, EXTENSION_SUFFIXES), (FromSource, SOURCE_SUFFIXES))
+        loader = FromSource if any(Path(path).is_relative_to(place) for place in places) else _FromFreshBytecode
+        loaders = (ExtensionFileLoader, EXTENSION_SUFFIXES), (loader, SOURCE_SUFFIXES)
+        return FileFinder(path, *loaders, (SourcelessFileLoader, BYTECODE_SUFFIXES))
 
     def forget() -> None:
-        for path in list(sys.path_importer_cache):
-            if any(Path(path).is_relative_to(place) for place in places):
-                del sys.path_importer_cache[path]
+        for path in list(filter(is_of_user, sys.path_importer_cache)):
+            del sys.path_importer_cache[path]
 
     forget()
     sys.path_hooks.insert(0, finder)
@@ -74,8 +103,8 @@ def neighbors(folder: Path, home: Path) -> Iterator[None]:
     """
     for other, modules in _known.items():
         if other != folder:
-            for name in modules:
-                sys.modules.pop(name, None)
+            for name in [name for name, module in modules.items() if sys.modules.get(name) is module]:
+                del sys.modules[name]
     sys.modules.update(_known.get(folder, {}))
     before = set(sys.modules)
     places = list(dict.fromkeys([folder, home]))
@@ -98,6 +127,7 @@ def is_of_a_user(module: ModuleType) -> bool:
     return any(isinstance(place, str) and not is_library(place) for place in places)
 
 
+@cache
 def is_library(path: str) -> bool:
     """Whether a file or a folder belongs to Python or to an installed library."""
     return f"{path}{os.sep}".startswith(LIBRARIES) or not {"site-packages", "dist-packages"}.isdisjoint(
@@ -119,6 +149,12 @@ def forget_neighbors(folder: Path) -> None:
     """Have the modules beside the models in a folder imported anew when the next one is loaded."""
     for name in _known.pop(folder, {}):
         sys.modules.pop(name, None)
+
+
+def forget_neighbors_in(top: Path) -> None:
+    """Forget the folders of a tree whose modules Python has forgotten."""
+    for folder in [folder for folder in _known if folder.is_relative_to(top)]:
+        del _known[folder]
 
 
 def _folder(name: str) -> Path | None:

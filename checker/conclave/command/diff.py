@@ -3,19 +3,19 @@
 from __future__ import annotations
 
 import argparse
-from collections.abc import Iterator
-from contextlib import ExitStack
+from collections.abc import Iterator, Sequence
+from contextlib import ExitStack, suppress
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
-from conclave.base.errors import UsageError
-from conclave.command.common import DIFFERENT, EXPECTED
+from conclave.base.errors import ConclaveError, UsageError
+from conclave.command.common import DIFFERENT, EXPECTED, MISTAKE
 
 if TYPE_CHECKING:
-    from conclave.base.deadline import Deadline
     from conclave.checking.comparing.change import VersionChange
-    from conclave.language.model import Model
-    from conclave.runs.request import Request
+    from conclave.checking.comparing.changed_models import NotCompared
+    from conclave.checking.comparing.versions import Version
+    from conclave.checking.suites.suite import Suite
 
 NAME = "diff"
 
@@ -34,7 +34,9 @@ def add_to(commands: Any) -> None:
     command.add_argument("old", nargs="?", metavar="OLD", help="the old version")
     command.add_argument("new", nargs="?", metavar="NEW", help="the new version")
     command.add_argument("parameters", nargs="*", metavar="name=value", help="one configuration, such as n=3 crashes=1")
-    command.add_argument("--since", metavar="COMMIT", help="compare all models and suites that have changed since")
+    command.add_argument(
+        "--since", metavar="COMMIT", help="compare all models in this folder and below that may have changed since"
+    )
     command.add_argument(
         "--seen",
         metavar="NAMES",
@@ -48,98 +50,118 @@ def add_to(commands: Any) -> None:
 
 def run(chosen: argparse.Namespace) -> int:
     """Do it; the exit status."""
+    from conclave.checking.comparing.changed_models import Fate, NotCompared
     from conclave.command.progress import load_kernels
     from conclave.command.write_reports import write_file
-    from conclave.reports.change_text import change_markdown, change_text
+    from conclave.reports.change_text import change_markdown, change_text, not_compared_text
 
     if bool(chosen.since) == bool(chosen.new):
         raise UsageError("give two versions to compare, or --since COMMIT for all that have changed")
     load_kernels(quiet=False)
     changes: list[VersionChange] = []
-    for one in _changes(chosen):
-        changes.append(one)
-        print(change_text(one), flush=True)
-    if not changes:
-        print("no model and no suite has changed")
+    others: list[NotCompared] = []
+    with ExitStack() as held:
+        for one in _since(chosen, held) if chosen.since else _named(chosen, held):
+            if isinstance(one, NotCompared):
+                others.append(one)
+                print(not_compared_text(one), flush=True)
+            else:
+                changes.append(one)
+                print(change_text(one), flush=True)
+    if not changes and not others:
+        print("no model and no suite has changed in this folder and below")
     if chosen.summary:
-        write_file(chosen.summary, change_markdown(changes))
+        write_file(chosen.summary, change_markdown(changes, others))
     same = sum(one.is_none for one in changes)
     unknown = sum(one.is_unknown for one in changes)
     if len(changes) > 1:
         more = f", {unknown} unknown" if unknown else ""
         print(f"\n{len(changes)} configurations: {same} the same, {len(changes) - same - unknown} changed{more}")
-    return EXPECTED if same == len(changes) else DIFFERENT
+    fates = {one.fate for one in others}
+    if Fate.MISTAKE in fates:
+        return MISTAKE
+    return EXPECTED if same == len(changes) and fates <= {Fate.NEW, Fate.LEFT_OUT} else DIFFERENT
 
 
-def _changes(chosen: argparse.Namespace) -> Iterator[VersionChange]:
-    if not chosen.since:
-        yield from _between(chosen, chosen.old, chosen.new, chosen.parameters)
-        return
-    from conclave.checking.comparing.versions import changed_since
-    from conclave.checking.suites.suite import read_suite
-
-    files = changed_since(chosen.since)
-    models = [file for file in files if file.suffix == ".py"]
-    suites = [file for file in files if file.suffix == ".toml" and "[[configuration]]" in file.read_text()]
-    about = {Path(read_suite(suite).model.partition(":")[0]) for suite in suites}
-    for file in dict.fromkeys([*models, *(path for path in about if path.suffix == ".py")]):
-        for name in _models_in(file):
-            yield from _between(chosen, f"{chosen.since}:{file}:{name}", f"{file}:{name}", [])
-
-
-def _models_in(file: Path) -> list[str]:
-    """The models in a file; none for a file that is about something else."""
-    from conclave.checking.find_model import models_in_file
-
-    text = file.read_text()
-    return [model.__name__ for model in models_in_file(file)] if "conclave" in text and "class " in text else []
-
-
-def _between(chosen: argparse.Namespace, old: str, new: str, words: list[str]) -> Iterator[VersionChange]:
-    """The configurations of two versions, compared one by one."""
-    from conclave.base.deadline import Deadline
-    from conclave.checking.comparing.change import change
+def _named(chosen: argparse.Namespace, held: ExitStack) -> Iterator[VersionChange]:
+    """The two versions that are named."""
+    from conclave.checking.comparing.changed_models import suites_of_repository
+    from conclave.checking.comparing.repository import root_of_repository
     from conclave.checking.comparing.versions import version
 
-    with ExitStack() as stack:
-        versions = [(name, stack.enter_context(version(name))) for name in (old, new)]
-        configurations = [("", words)] if words else _configurations([model for _, model in versions])
-        is_compared = False
-        for title, parameters in configurations:
-            deadline = Deadline(chosen.seconds)
-            try:
-                before, after = (_request(name, model, parameters, deadline) for name, model in versions)
-            except UsageError as mistake:
-                if len(configurations) == 1:
-                    raise
-                print(f"  left out  {old} → {new}: {title}: {str(mistake).partition(chr(10))[0]}")
-                continue
-            is_compared = True
-            shown = after.title.removeprefix(new).strip()
-            whole = ": ".join(filter(None, (f"{old} → {new}", title or shown)))
-            yield change(whole, before, after, chosen.seen.split(","))
-            if deadline.is_interrupted:
-                raise KeyboardInterrupt
-        if not is_compared:
-            raise UsageError(f"{old} and {new} have no configuration in common: give one, such as n=3")
+    old, new = (held.enter_context(version(name)) for name in (chosen.old, chosen.new))
+    suites: list[Suite] = []
+    with suppress(UsageError):  # outside of a repository
+        suites = [] if chosen.parameters else suites_of_repository(root_of_repository())
+    return _between(chosen, old, new, suites)
 
 
-def _request(name: str, model: type[Model], parameters: list[str] | dict[str, Any], deadline: Deadline) -> Request:
-    """A version with its parameters, as words or as in a suite; raises ``UsageError`` where it does not have them."""
-    from conclave.language.parameter_words import bind, parameters_of_table, parse_parameters
+def _since(chosen: argparse.Namespace, held: ExitStack) -> Iterator[VersionChange | NotCompared]:
+    """All models that may have changed; a mistake in one does not keep the others from being compared."""
+    from conclave.checking.comparing.changed_models import ChangedModels, Fate, NotCompared
+
+    models = ChangedModels(chosen.since, held)
+    for found in models:
+        if isinstance(found, NotCompared):
+            yield found
+            continue
+        old, new = found
+        try:
+            yield from _between(chosen, old, new, models.suites)
+        except ConclaveError as mistake:
+            parameters = _configurations([new, old], models.suites)[0][1]
+            was_sound, is_sound = (_is_sound(one, parameters) for one in found)
+            if was_sound or models.has_suite(Path(new.name.rpartition(":")[0])):
+                fate = Fate.UNKNOWN if is_sound and not was_sound else Fate.MISTAKE
+            else:
+                fate = Fate.UNKNOWN if is_sound else Fate.LEFT_OUT
+            yield NotCompared(fate, new.name, str(mistake))
+
+
+def _is_sound(version: Version, parameters: dict[str, Any]) -> bool:
+    """Whether a version is accepted as a model."""
+    from conclave.compiler.compile import compile_model
     from conclave.runs.request import Request
 
     try:
-        if isinstance(parameters, dict):
-            return Request(bind(model, parameters_of_table(model, parameters)), name, deadline=deadline)
-        return Request(bind(model, parse_parameters(model, parameters)), name, deadline=deadline)
-    except UsageError as mistake:
-        raise UsageError(f"{name}: {mistake}") from None
+        model = version.bound(parameters)
+        compile_model(model, list(Request(model).chosen.states))
+    except ConclaveError:
+        return False
+    return True
 
 
-def _configurations(versions: list[type[Model]]) -> list[tuple[str, dict[str, Any]]]:
-    """The configurations of the suites of the new version, or else of the old one, or else the defaults."""
+def _between(
+    chosen: argparse.Namespace, old: Version, new: Version, suites: Sequence[Suite]
+) -> Iterator[VersionChange]:
+    """The configurations of two versions, compared one by one."""
+    from conclave.base.deadline import Deadline
+    from conclave.checking.comparing.change import change
+    from conclave.runs.request import Request
+
+    configurations = [("", chosen.parameters)] if chosen.parameters else _configurations([new, old], suites)
+    pair, is_compared = f"{old.name} → {new.name}", False
+    for title, parameters in configurations:
+        deadline = Deadline(chosen.seconds)
+        try:
+            before, after = (Request(one.bound(parameters), one.name, deadline=deadline) for one in (old, new))
+        except UsageError as mistake:
+            if len(configurations) == 1:
+                raise
+            print(f"  left out  {pair}: {title}: {str(mistake).partition(chr(10))[0]}")
+            continue
+        is_compared = True
+        shown = after.title.removeprefix(new.name).strip()
+        yield change(": ".join(filter(None, (pair, title or shown))), before, after, chosen.seen.split(","))
+        if deadline.is_interrupted:
+            raise KeyboardInterrupt
+    if not is_compared:
+        raise UsageError(f"{old.name} and {new.name} have no configuration in common: give one, such as n=3")
+
+
+def _configurations(versions: Sequence[Version], suites: Sequence[Suite]) -> list[tuple[str, dict[str, Any]]]:
+    """The configurations of the suites of the first version that has any, or else the defaults."""
     from conclave.checking.suites.suites_about import quickest_first, suites_about
 
-    suites = next((found for model in reversed(versions) if (found := suites_about(model))), [])
-    return [(one.name, one.parameters) for one in quickest_first(suites)] or [("", {})]
+    own = next((found for one in versions if (found := suites_about(one.model, suites))), [])
+    return [(one.name, one.parameters) for one in quickest_first(own)] or [("", {})]

@@ -2,11 +2,15 @@
 
 from __future__ import annotations
 
+import html
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
+from textwrap import indent
 
 from conclave.checking.comparing.change import VersionChange
+from conclave.checking.comparing.changed_models import NotCompared
 from conclave.reports.diagram_text import diagram_text
+from conclave.reports.outputs.summary import fenced
 from conclave.runs.trace import Trace
 from conclave.runs.verdict import Outcome, Verdict
 from conclave.runs.words import listed
@@ -22,19 +26,28 @@ def change_text(change: VersionChange) -> str:
     return "\n".join([f"\n  {word}  {change.title}", *_parts(change)])
 
 
-def change_markdown(changes: Sequence[VersionChange]) -> str:
-    """All configurations, those that have changed with diagrams."""
+def not_compared_text(one: NotCompared) -> str:
+    """A model of which there are no two versions to compare, and why."""
+    return f"  {one.fate.value}  {one.name}" + (f"\n{indent(one.why, '    ')}" if one.why else "")
+
+
+def change_markdown(changes: Sequence[VersionChange], others: Sequence[NotCompared] = ()) -> str:
+    """All configurations, those that have changed with diagrams; and the models that were not compared."""
     changed = [one for one in changes if not one.is_none]
     same, unknown = len(changes) - len(changed), sum(one.is_unknown for one in changes)
-    title = (
-        f"{len(changed) - unknown} of {len(changes)} configurations have changed" if changed else "Nothing has changed"
-    )
-    lines = [f"**{title}{f', {unknown} are unknown' if unknown else ''}**"]
+    if changed:
+        title = f"{len(changed) - unknown} of {len(changes)} configurations have changed"
+    else:
+        title = "No configuration that was compared has changed" if others else "Nothing has changed"
+    parts = [f"**{title}{f', {unknown} are unknown' if unknown else ''}**"]
+    if others:
+        parts.append(fenced("\n".join(map(not_compared_text, others))))
     for one in changed:
-        lines += ["", f"<details><summary>{one.title}</summary>", "", "```", *_parts(one), "```", "", "</details>"]
+        text = fenced("\n".join(_parts(one)))
+        parts.append(f"<details><summary>{html.escape(one.title)}</summary>\n\n{text}\n\n</details>")
     if same and changed:
-        lines += ["", f"{same} are the same."]
-    return "\n".join(lines) + "\n"
+        parts.append(f"{same} are the same.")
+    return "\n\n".join(parts) + "\n"
 
 
 def _parts(change: VersionChange) -> Iterator[str]:
@@ -46,16 +59,17 @@ def _parts(change: VersionChange) -> Iterator[str]:
     found = change.difference
     if found.unknown:
         yield f"    whether each can do all that the other can is unknown: {found.unknown}"
-    for parting, who, other in ((found.only_old, "before", "now"), (found.only_new, "now", "before")):
+    for parting, which in ((found.only_old, "old"), (found.only_new, "new")):
         if parting is not None:
-            yield f"\n  Possible {who}, and not {other}: {parting.last}"
+            run = "the run below, at whose end" if len(parting.trace) else "an initial state that differs:"
+            yield f"\n  Possible only in the {which} version: {run} {parting.last}"
             yield _drawn(parting.trace)
     broken: dict[str, list[str]] = {}
     for name, before, after in change.verdicts():
         if after is not None and after.trace is not None and (before is None or before.outcome is Outcome.HOLDS):
             broken.setdefault(_drawn(after.trace), []).append(name)
     for drawn, names in broken.items():
-        yield f"\n  {listed(names)} {'is' if len(names) == 1 else 'are'} violated now:"
+        yield f"\n  {listed(names)} {'is' if len(names) == 1 else 'are'} violated in the new version:"
         yield drawn
 
 
@@ -65,6 +79,10 @@ def _drawn(trace: Trace) -> str:
 
 def _words(verdict: Verdict | None) -> str:
     if verdict is None:
-        return "not asked"
-    length = "" if verdict.trace is None else f" in {len(verdict.trace)} steps"
-    return f"{verdict.outcome.value}{length}{', but says nothing' if verdict.vacuous else ''}"
+        return "not checked"
+    if verdict.trace is None:
+        return verdict.outcome.value + (" vacuously" if verdict.vacuous else "")
+    steps = len(verdict.trace)
+    if verdict.trace.loop_start is not None:
+        return f"{verdict.outcome.value} by a run that goes on forever"
+    return f"{verdict.outcome.value} in " + (f"{steps} step{'s' * (steps > 1)}" if steps else "an initial state")

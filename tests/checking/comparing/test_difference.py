@@ -211,10 +211,10 @@ class AsksMore(Lamp):
 def test_what_temporal_properties_ask_is_seen() -> None:
     found = compared(Lamp(), StaysOn())
     assert found.only_new is None
-    assert found.only_old is not None and found.only_old.last == "no longer: is lit"
+    assert found.only_old is not None and found.only_old.last == '"is lit" becomes false'
     assert len(found.only_old.trace) == 3
     found = compared(Lamp(), NeverWaits())
-    assert found.only_old is not None and found.only_old.last == "wait is possible"
+    assert found.only_old is not None and found.only_old.last == "wait becomes enabled"
 
 
 def test_another_temporal_property_changes_nothing() -> None:
@@ -224,15 +224,15 @@ def test_another_temporal_property_changes_nothing() -> None:
 def test_where_runs_may_end_is_seen() -> None:
     found = compared(Counter(), MayStop())
     assert found.only_old is None
-    assert found.only_new is not None and found.only_new.last == "nothing more can happen"
+    assert found.only_new is not None and found.only_new.last == "no step is enabled"
     assert len(found.only_new.trace) == 1
 
 
 def test_variables_are_seen_if_asked_for() -> None:
     assert compared(Counter(), CountsByTwo()).is_none
     found = compared(Counter(), CountsByTwo(), "x")
-    assert found.only_old is not None and found.only_old.last == "x: 0 → 1"
-    assert found.only_new is not None and found.only_new.last == "x: 0 → 2"
+    assert found.only_old is not None and found.only_old.last == "x changes from 0 to 1"
+    assert found.only_new is not None and found.only_new.last == "x changes from 0 to 2"
 
 
 def test_a_variable_that_there_is_not() -> None:

@@ -92,7 +92,7 @@ class _Version:
         after = self.looks(states[-1])
         words = told(before, after, self._names)
         if not after.get(STUCK) and not after.get(QUIET) and self._ends_elsewhere(states, other):
-            words += f"{', ' if words else ''}and the run goes on"
+            words += f"{words and '; '}the run goes on, where it may end in the other version"
         return Parting(trace, words)
 
     def _ends_elsewhere(self, states: Sequence[int], other: _Version) -> bool:

@@ -5,6 +5,7 @@ Two versions of a model are compared by this alone. So their variables, rules an
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable, Hashable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
@@ -42,6 +43,8 @@ class Names:
     """Numbers for what is seen, the same for both versions; 0 for ``NOTHING``."""
 
     numbers: dict[Hashable, int] = field(default_factory=lambda: {NOTHING: 0})
+    links: set[str] = field(default_factory=set)
+    """The titles that stand for the messages on a link."""
 
     def of(self, value: Hashable) -> int:
         """The number of a value."""
@@ -74,6 +77,19 @@ def _alike(states: int, columns: Sequence[NDArray[np.int64]]) -> tuple[NDArray[n
     return first, places
 
 
+_CHANGES = (
+    (r"(\S+) is up", r"node \1 restarts", r"node \1 goes down"),
+    (r"(\S+) leads", r"node \1 becomes leader", r"node \1 stops leading"),
+    (r"(\S+) follows (\S+)", r"node \1 begins to follow \2", r"node \1 stops following \2"),
+    (r"(.+) is violated", r"\1 becomes violated", r"\1 holds again"),
+    (r"(.+) is possible", r"\1 becomes enabled", r"\1 becomes disabled"),
+    (STUCK, "no step is enabled", "a step is enabled"),
+    (QUIET, "only faults are enabled", "a step other than a fault is enabled"),
+    (r"(.+)", r'"\1" becomes true', r'"\1" becomes false'),
+)
+"""Titles of what is or is not the case, each with the words for its beginning and for its end."""
+
+
 def told(before: Mapping[str, int], after: Mapping[str, int], names: Names) -> str:
     """What is seen of a state that was not seen of the one before, in words. Both: numbers by title."""
     parts = []
@@ -81,10 +97,15 @@ def told(before: Mapping[str, int], after: Mapping[str, int], names: Names) -> s
         old, new = names.value(before.get(title, 0)), names.value(after.get(title, 0))
         if old == new:
             continue
+        if title == QUIET and after.get(STUCK):
+            continue
         if True in (old, new):
-            parts.append(title if new else f"no longer: {title}")
+            pattern, begins, ends = next(one for one in _CHANGES if re.fullmatch(one[0], title))
+            parts.append(re.sub(pattern, begins if new else ends, title, count=1))
+        elif title in names.links and not (old and new):
+            parts.append(f"{title} gets {new}" if new else f"{title} is emptied of {old}")
         else:
-            parts.append(f"{title}: {old or 'nothing'} → {new or 'nothing'}")
+            parts.append(f"{title} changes from {old or 'empty'} to {new or 'empty'}")
     return "; ".join(parts)
 
 
@@ -120,6 +141,7 @@ def columns_of(runs: RunGraph, what: Sequence[str], names: Names, other: Model) 
         if name in model.networks and MESSAGES in what:
             where = f" on network {list(model.networks).index(name) + 1}" if len(model.networks) > 1 else ""
             for title, link, own in _links(of, cells):
+                names.links.add(f"{title}{where}")
                 yield f"{title}{where}", _values(exploration, words, link, own, names)
         elif name in what:
             yield name, _values(exploration, words, of, cells, names)
@@ -172,7 +194,7 @@ def _links(of: Type, cells: Sequence[int]) -> Iterator[tuple[str, Type, Sequence
     size = len(cells) // (len(of.keys) * len(of.of.keys))
     for source in of.keys:
         for target in of.of.keys:
-            yield f"{source} to {target}", link, cells[start : start + size]
+            yield f"the link from {source} to {target}", link, cells[start : start + size]
             start += size
 
 

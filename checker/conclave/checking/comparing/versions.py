@@ -2,62 +2,53 @@
 
 from __future__ import annotations
 
-import io
-import subprocess
-import tarfile
-from collections.abc import Iterator
-from contextlib import contextmanager
+from collections.abc import Iterator, Mapping, Sequence
+from contextlib import contextmanager, nullcontext
+from dataclasses import dataclass
 from pathlib import Path
-from tempfile import TemporaryDirectory
+from typing import Any
 
 from conclave.base.errors import UsageError
+from conclave.checking.comparing.old_tree import OldTree, old_tree
 from conclave.checking.find_model import find_model
 from conclave.language.model import Model
+from conclave.language.parameter_words import bind, parameters_of_table, parse_parameters
+
+
+@dataclass(frozen=True)
+class Version:
+    """name: as it is asked for. tree: the commit that it is loaded from, if it is."""
+
+    name: str
+    model: type[Model]
+    tree: OldTree | None = None
+
+    def bound(self, parameters: Sequence[str] | Mapping[str, Any]) -> Model:
+        """The model with its parameters, as words or as in a suite; raises ``UsageError`` if it lacks them."""
+        try:
+            with nullcontext() if self.tree is None else self.tree.entered():
+                if isinstance(parameters, Mapping):
+                    return bind(self.model, parameters_of_table(self.model, parameters))
+                return bind(self.model, parse_parameters(self.model, parameters))
+        except UsageError as mistake:
+            raise UsageError(f"{self.name}: {mistake}") from None
 
 
 @contextmanager
-def version(name: str) -> Iterator[type[Model]]:
-    """The model class that a name stands for, which can be used while the block runs.
+def version(name: str) -> Iterator[Version]:
+    """The version that a name stands for, which can be used while the block runs.
 
     Raises ``UsageError`` where there is none such, ``ModelMistake`` where its file cannot be loaded.
     """
     revision, colon, path = name.partition(":")
-    if not colon or Path(revision).suffix == ".py" or not path.partition(":")[0].endswith(".py"):
-        yield find_model(name)
-        return
     file, _, title = path.partition(":")
-    with TemporaryDirectory(prefix="conclave-") as directory:
-        _unpack(revision, Path(file), Path(directory))
-        yield find_model(f"{Path(directory) / Path(file).name}{f':{title}' if title else ''}")
-
-
-def changed_since(revision: str) -> list[Path]:
-    """The Python files and suites that differ from a commit, and were there already."""
-    names = _git("diff", "--name-only", "--diff-filter=M", "--relative", revision, "--", "*.py", "*.toml").decode()
-    return [Path(name) for name in names.splitlines()]
-
-
-def _unpack(revision: str, file: Path, directory: Path) -> None:
-    """Put a file as it was in a commit into a directory, with those beside it, which it may import."""
-    folder = "./" if file.parent == Path() else f"{file.parent.as_posix()}/"
-    archive = _git("archive", "--format=tar", f"{revision}:{_prefix()}{'' if folder == './' else folder}")
-    with tarfile.open(fileobj=io.BytesIO(archive)) as tar:
-        tar.extractall(directory, filter="data")
-    if not (directory / file.name).is_file():
-        raise UsageError(f"there is no {file} in {revision}")
-
-
-def _prefix() -> str:
-    """Where in the repository the working directory is."""
-    return _git("rev-parse", "--show-prefix").decode().strip()
-
-
-def _git(*words: str) -> bytes:
-    try:
-        done = subprocess.run(["git", *words], capture_output=True, check=False)
-    except OSError:
-        raise UsageError("versions are looked up with git, which is not installed") from None
-    if done.returncode:
-        problem = done.stderr.decode(errors="replace").strip().partition("\n")[0]
-        raise UsageError(f"git {words[0]}: {problem}")
-    return done.stdout
+    if not colon or Path(revision).suffix == ".py" or not file.endswith(".py"):
+        yield Version(name, find_model(name))
+        return
+    with old_tree(revision) as tree:
+        old = tree.place_of(file)
+        if old is None or not old.is_file():
+            raise UsageError(f"there is no {file} in {revision}")
+        with tree.entered():
+            model = find_model(f"{old}{f':{title}' if title else ''}")
+        yield Version(name, model, tree)

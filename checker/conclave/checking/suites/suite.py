@@ -99,10 +99,15 @@ def suite_files() -> list[Path]:
 
 def suites_in(folder: Path) -> list[Path]:
     """The suites in a folder, in order of name: files that are about a model."""
-    return [file for file in sorted(folder.glob("*.toml")) if _ABOUT_A_MODEL.search(file.read_text("utf-8", "replace"))]
+    return list(filter(is_suite, sorted(folder.glob("*.toml"))))
 
 
-_ABOUT_A_MODEL = re.compile(r"^model\s*=.*^\[\[configuration\]\]", re.S | re.M)
+def is_suite(file: Path) -> bool:
+    """Whether a TOML file names a model and has configurations."""
+    return bool(_ABOUT_A_MODEL.search(file.read_text("utf-8-sig", "replace")))
+
+
+_ABOUT_A_MODEL = re.compile(r"^\s*model\s*=.*^\s*(\[\[\s*configuration\s*\]\]|configuration\s*=)", re.S | re.M)
 
 
 def find_suite(name: str) -> Path:

@@ -3,23 +3,26 @@
 from __future__ import annotations
 
 import sys
+from collections.abc import Sequence
 from pathlib import Path
 
 from conclave.checking.find_model import name_of
-from conclave.checking.suites.suite import Configuration, Suite, read_suite, suite_files
+from conclave.checking.suites.suite import Configuration, Suite, read_suite, suite_files, suites_in
 from conclave.language.model import Model
 
 
-def suites_about(model: type[Model]) -> list[Suite]:
-    """Those beside its file, or else those that are shipped for a model of this name.
+def suites_about(model: type[Model], others: Sequence[Suite] = ()) -> list[Suite]:
+    """Those beside its file and among the others, or else those that are shipped for a model of this name.
 
     The latter are for versions of the shipped model alone, which have all parameters that they name.
     """
     file = Path(getattr(sys.modules[model.__module__], "__file__", None) or "-").resolve()
-    beside = [
-        read_suite(path) for path in sorted(file.parent.glob("*.toml")) if "[[configuration]]" in path.read_text()
+    beside = [read_suite(path) for path in suites_in(file.parent)]
+    own = [
+        suite
+        for suite in (*beside, *(one for one in others if one.path.parent != file.parent))
+        if _names(suite, file, model)
     ]
-    own = [suite for suite in beside if _names(suite, file, model)]
     if own:
         return own
     shipped = [suite for suite in map(read_suite, suite_files()) if suite.model == name_of(model)]

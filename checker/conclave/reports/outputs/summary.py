@@ -33,7 +33,7 @@ def _differences(rows: Sequence[SuiteRow]) -> list[str]:
             continue
         lines = [f"### {_text(row.title)}"]
         if row.mistake:
-            lines.append(_fence(row.mistake))
+            lines.append(fenced(row.mistake))
         lines.extend(f"- {_text(words)}" for words in row.other_differences())
         parts.append("\n\n".join(lines))
         for verdict in row.verdicts:
@@ -57,7 +57,7 @@ def _folded(verdict: Verdict) -> str:
     lines = trace_text(verdict.trace, None).splitlines()
     if len(lines) > _MOST_LINES:
         lines[_MOST_LINES:] = ["…"]
-    fence = _fence("\n".join(lines))
+    fence = fenced("\n".join(lines))
     return f"<details><summary>The run, {len(verdict.trace)} steps</summary>\n\n{fence}\n\n</details>"
 
 
@@ -93,7 +93,7 @@ def _text(text: str) -> str:
     return re.sub(r"([\\`*_\[\]|~#!])", r"\\\1", safe)
 
 
-def _fence(text: str) -> str:
+def fenced(text: str) -> str:
     """The text as it is, in a block that nothing in it can end."""
     longest = max((len(run) for run in re.findall("`+", text)), default=0)
     fence = "`" * max(3, longest + 1)

@@ -1,0 +1,197 @@
+"""A change in any file that a model is made of is found, however the repository is laid out and wherever one stands."""
+
+from __future__ import annotations
+
+import sys
+from collections.abc import Iterator
+from importlib.machinery import ModuleSpec, PathFinder
+from itertools import product
+from pathlib import Path
+
+import pytest
+
+from conclave.checking.find_model import forget_edited
+from conclave.checking.sibling_modules import forget_neighbors_in
+from conclave.command.common import DIFFERENT, EXPECTED, MISTAKE
+from conclave.command.main import main
+from tests.command.test_diff import git
+from tests.random_cases import is_full
+
+CLASS = """
+from conclave import Model, Param, Range, Var, invariant, rule, when
+
+class Base(Model):
+    more = Param(0)
+    x = Var(Range(9))
+
+    @rule
+    def up(self):
+        when(self.x < LIMIT + self.more)
+        self.x += 1
+
+    @invariant
+    def small(self):
+        return self.x < 3
+"""
+LIMIT = "LIMIT = 2\n"
+"""With 3 in its place, small is violated in 3 steps."""
+PACKAGE = {"src/app/__init__.py": "", "src/app/limits.py": LIMIT}
+LAYOUTS = {
+    "beside": {"m.py": "from limits import LIMIT" + CLASS, "limits.py": LIMIT},
+    "star": {
+        "m.py": "from lib import *\nLIMIT = limits.LIMIT" + CLASS,
+        "lib/__init__.py": "__all__ = ['limits']",
+        "lib/limits.py": LIMIT,
+    },
+    "base class": {"a/m.py": "from base import Base as B\nclass M(B): pass", "a/base.py": LIMIT + CLASS},
+    "package": {**PACKAGE, "src/app/m.py": "from app.limits import LIMIT" + CLASS},
+    "relative": {
+        **PACKAGE,
+        "src/app/specs/__init__.py": "",
+        "src/app/specs/m.py": "from ..limits import LIMIT" + CLASS,
+    },
+    "on the path": {**PACKAGE, "models/m.py": "from app.limits import LIMIT" + CLASS},
+    "on the path, no __init__": {"src/app/limits.py": LIMIT, "models/m.py": "from app.limits import LIMIT" + CLASS},
+    "editable": {**PACKAGE, "models/m.py": "import app.limits\nLIMIT = app.limits.LIMIT" + CLASS},
+    "by name": {
+        "m.py": "import importlib\nLIMIT = importlib.import_module('limits').LIMIT" + CLASS,
+        "limits.py": LIMIT,
+    },
+    "data": {
+        "models/m.py": "import pathlib\nLIMIT = int(pathlib.Path(__file__).parents[1].joinpath('d/x').read_text()[-2])"
+        + CLASS,
+        "d/x": LIMIT,
+        ".gitattributes": "d export-ignore\n",
+    },
+    "data in the working directory": {"m.py": "with open('x') as f: LIMIT = int(f.read()[-2])" + CLASS, "x": LIMIT},
+}
+
+
+class Editable:
+    """Finds the package ``app`` without ``sys.path``, as the finder of an editable installation does."""
+
+    def __init__(self, folder: Path) -> None:
+        self.folder = folder
+
+    def find_spec(self, name: str, *_: object) -> ModuleSpec | None:
+        return PathFinder.find_spec(name, [str(self.folder)]) if name == "app" else None
+
+
+@pytest.fixture(autouse=True)
+def _in_a_repository(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[None]:
+    monkeypatch.chdir(tmp_path)
+    git("init", "-b", "main")
+    yield
+    as_in_a_new_process(tmp_path)
+
+
+def as_in_a_new_process(root: Path) -> None:
+    forget_edited()
+    forget_neighbors_in(root)
+    for name, module in list(sys.modules.items()):
+        if name.partition(".")[0] == "app" or str(getattr(module, "__dict__", {}).get("__file__")).startswith(
+            str(root)
+        ):
+            del sys.modules[name]
+
+
+def commit(files: dict[str, str]) -> None:
+    for name, text in files.items():
+        Path(name).parent.mkdir(parents=True, exist_ok=True)
+        Path(name).write_text(text)
+    git("add", ".")
+    git("commit", "-m", "Files")
+
+
+def raise_limit(files: dict[str, str]) -> None:
+    (name,) = (name for name, text in files.items() if LIMIT in text)
+    Path(name).write_text(files[name].replace(LIMIT, "LIMIT = 3\n"))
+
+
+@pytest.mark.parametrize("layout", LAYOUTS)
+def test_a_change_is_found(
+    layout: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
+) -> None:
+    files = LAYOUTS[layout]
+    commit({**files, "README": ""})
+    if layout == "editable":
+        monkeypatch.setattr(sys, "meta_path", [*sys.meta_path, Editable(tmp_path / "src")])
+    elif layout.startswith("on the path"):
+        monkeypatch.syspath_prepend(tmp_path / "src")
+    monkeypatch.setattr(sys, "dont_write_bytecode", False)
+    Path("README").write_text("no model")
+    assert main(["diff", "--since", "main"]) == EXPECTED
+    raise_limit(files)
+    (model,) = (Path(name) for name in files if name.endswith("m.py"))
+    ways = list(product((Path(), model.parent), (True, False)))
+    for folder, is_since in ways if is_full else [ways[[*LAYOUTS].index(layout) % len(ways)]]:
+        monkeypatch.chdir(tmp_path / folder)
+        file = model.relative_to(folder)
+        as_in_a_new_process(tmp_path)
+        assert main(["diff", *(["--since", "main"] if is_since else [f"main:{file}", str(file)])]) == DIFFERENT
+        assert "small: holds → violated in 3 steps" in capsys.readouterr().out
+
+
+def test_what_has_not_changed_is_not_compared_and_no_script_is_run(capsys: pytest.CaptureFixture[str]) -> None:
+    script = "import conclave\nclass Job(dict): pass\nopen('ran', 'w')"
+    other = "from django import Model\nclass Row(Model): pass"
+    commit({**LAYOUTS["beside"], "other.py": LIMIT + CLASS, "script.py": script, "rows.py": other})
+    raise_limit(LAYOUTS["beside"])
+    assert main(["diff", "--since", "main"]) == DIFFERENT
+    out = capsys.readouterr().out
+    assert "m.py:Base" in out and "other.py" not in out and "rows.py" not in out
+    assert not Path("ran").exists()
+
+
+def test_a_suite_in_another_folder_gives_the_configurations(capsys: pytest.CaptureFixture[str]) -> None:
+    suite = 'model = "../models/m.py"\n[[configuration]]\nname = "one more"\nparameters = { more = 1 }\n'
+    commit({"models/m.py": "LIMIT = 1" + CLASS, "specs/m.toml": suite})
+    Path("models/m.py").write_text(LIMIT + CLASS)
+    for words in (["--since", "main"], ["main:models/m.py", "models/m.py"]):
+        assert main(["diff", *words]) == DIFFERENT
+        assert "one more\n    small: holds → violated" in capsys.readouterr().out
+
+
+def test_a_submodule(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> None:
+    Path("lib").mkdir()
+    with monkeypatch.context() as inside:
+        inside.chdir("lib")
+        git("init")
+        commit({"limits.py": LIMIT})
+    commit({"m.py": "from lib.limits import LIMIT" + CLASS})
+    Path("lib/limits.py").write_text("LIMIT = 3\n")
+    assert main(["diff", "--since", "main"]) == DIFFERENT
+    assert "small: holds → violated in 3 steps" in capsys.readouterr().out
+
+
+@pytest.mark.parametrize(
+    ("now", "status", "words"),
+    [
+        ({"moved.py": "LIMIT = 3" + CLASS}, DIFFERENT, "CHANGED  main:m.py:Base → moved.py:Base"),
+        ({"m.py": "LIMIT = 3" + CLASS.replace("Base", "Other")}, DIFFERENT, "CHANGED  main:m.py:Base → m.py:Other"),
+        ({"m.py": LIMIT + CLASS + "class Second(Base): pass"}, EXPECTED, "  new  m.py:Second"),
+        ({}, DIFFERENT, "  REMOVED  m.py:Base"),
+        ({"m.py": LIMIT + CLASS.replace("    @invariant\n", "")}, DIFFERENT, "small: holds → not checked"),
+        ({"m.py": CLASS + "("}, MISTAKE, "  ERROR  m.py\n"),
+        ({"m.py": LIMIT + CLASS.replace("self.x += 1", "self.y += 1")}, MISTAKE, "  ERROR  m.py:Base\n"),
+    ],
+)
+def test_models_that_come_go_and_break(
+    now: dict[str, str], status: int, words: str, capsys: pytest.CaptureFixture[str]
+) -> None:
+    commit({"m.py": LIMIT + CLASS, "draft.py": "import missing" + CLASS.replace("Base", "Draft")})
+    Path("m.py").unlink()
+    for name, text in now.items():
+        Path(name).write_text(text)
+    assert main(["diff", "--since", "main"]) == status
+    out = capsys.readouterr().out
+    assert words in out
+    assert "  left out  draft.py\n" in out
+
+
+def test_an_old_version_that_cannot_be_loaded(capsys: pytest.CaptureFixture[str]) -> None:
+    """The module of today does not stand in for one that the commit lacks."""
+    commit({"m.py": LAYOUTS["beside"]["m.py"]})
+    Path("limits.py").write_text(LIMIT)
+    assert main(["diff", "--since", "main"]) == DIFFERENT
+    assert "  unknown  m.py:Base\n    in main: m.py:1:1: No module named 'limits'" in capsys.readouterr().out
