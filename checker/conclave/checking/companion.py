@@ -173,7 +173,7 @@ def work() -> None:
     has_same_text = bool(place.texts) or asked.kind.__module__.startswith("conclave.")
 
     def tell(verdict: Verdict) -> None:
-        if verdict.outcome is Outcome.HOLDS and not has_same_text:
+        if verdict.trace is None and not has_same_text:
             return  # a violation is replayed by the parent; this could be about another text than the parent has loaded
         pickle.dump(Found(verdict.property, verdict.outcome, to_bytes(verdict)), answers)
         answers.flush()

@@ -176,7 +176,7 @@ class _Sizing:
         tell = None if self._request.tell is None else self._tell
         request = replace(self._request, model=model, tell=tell, finds_sizes=False, **changes)  # type: ignore[arg-type]
         run = engines()[engine or self._engine].answer(request)
-        self._violated |= run.violated
+        self._violated |= run.violated | {one.property: one for one in run.verdicts if one.has_witness}
         return run
 
     def _tell(self, verdict: Verdict) -> None:
@@ -232,7 +232,9 @@ class _Sizing:
         if run.figures is not None:
             is_enough = run.figures.complete
         else:
-            is_enough = self._engine != "every-n" and any(one.outcome is Outcome.HOLDS for one in run.verdicts)
+            is_enough = self._engine != "every-n" and any(
+                one.outcome is Outcome.HOLDS and not one.has_witness for one in run.verdicts
+            )
         sizes = tuple(sizes_in_words(run.model)) if is_enough and not self._endless else ()
         return replace(run, verdicts=tuple(map(known, run.verdicts)), sizes=sizes)
 

@@ -90,7 +90,7 @@ class _Terminal(Live):
         from conclave.command.show import violations_text
 
         for verdict in self._untold:
-            if verdict.trace is not None and (self._everything or not self.told):
+            if verdict.trace is not None and not verdict.has_witness and (self._everything or not self.told):
                 self.end()
                 shown = retold(Run(verdict.trace.model, "", {}, (verdict,))).verdicts
                 print(f"{violations_text(shown, self._everything, self._diagram)}\n", flush=True)

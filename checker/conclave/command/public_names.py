@@ -56,6 +56,7 @@ from conclave.language.party import Party
 from conclave.language.properties import LeftOut, left_out, temporal
 from conclave.language.rules import fault, initial, invariant, receive, rule, when, within
 from conclave.language.timers import Timer
+from conclave.language.witnesses import reachable
 
 __all__ = [
     "AF",
@@ -118,6 +119,7 @@ __all__ = [
     "measure",
     "next_",
     "override",
+    "reachable",
     "receive",
     "recoverable",
     "release",

@@ -26,12 +26,15 @@ def show_run(run: Run, everything: bool = False, diagram: bool = False, told: Co
     that they stay in sight.
     """
     violated, shown = counterexamples(run, everything, told)
-    parts = [verdicts_text(run), violations_text(shown, everything, diagram)]
+    witnesses = [verdict for verdict in run.verdicts if verdict.has_witness]
+    reached = witnesses if everything else witnesses[: 0 if shown or told else 1]
+    parts = [verdicts_text(run), violations_text([*shown, *reached], everything, diagram)]
     more = len(violated) - len(shown)
     end = [
         f"{more} more violation{'' if more == 1 else 's'}: add --all to see {'it' if more == 1 else 'them'}\n"
         if more
         else "",
+        "add --all to see the run to each state that is reached\n" if witnesses != reached else "",
         _sizes(run, everything),
         *(filled(note, "note: ") for note in run.remarks),
     ]
@@ -50,7 +53,11 @@ def show_run(run: Run, everything: bool = False, diagram: bool = False, told: Co
 
 def counterexamples(run: Run, everything: bool, told: Collection[str]) -> tuple[list[Verdict], list[Verdict]]:
     """The verdicts with a counterexample that has not been told, and those of them that are shown."""
-    violated = [verdict for verdict in run.verdicts if verdict.trace is not None and verdict.property not in told]
+    violated = [
+        verdict
+        for verdict in run.verdicts
+        if verdict.trace is not None and not verdict.has_witness and verdict.property not in told
+    ]
     violated.sort(key=lambda verdict: verdict.outcome is Outcome.MODEL_ERROR)  # what the author asked about comes first
     return violated, violated if everything else violated[: 0 if told else 1]
 
@@ -177,6 +184,8 @@ def _words(verdict: Verdict) -> str:
         words += _without_steps(verdict)
     elif verdict.outcome is Outcome.VIOLATED and verdict.trace is not None:
         words += f" in {length_in_words(verdict.trace)}"
+    elif verdict.has_witness and verdict.trace is not None:
+        words += f": reached in {length_in_words(verdict.trace) if len(verdict.trace) else 'an initial state'}"
     elif verdict.outcome is Outcome.HOLDS and verdict.horizon:
         words += " up to the horizon"
     elif verdict.reason:

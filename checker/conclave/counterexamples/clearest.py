@@ -38,7 +38,7 @@ def clearest(exploration: Exploration, run: Run) -> Run:
 
 def _has_choice(exploration: Exploration, verdict: Verdict) -> bool:
     search, trace = exploration.search.nearest, verdict.trace
-    if verdict.outcome is not Outcome.VIOLATED or trace is None or len(trace) < 2 or search is None:
+    if verdict.outcome is Outcome.MODEL_ERROR or trace is None or len(trace) < 2 or search is None:
         return False
     levels = len(trace) + 1
     return has_expanded(search, levels) and int(search.numbering().starts[levels].sum()) <= MOST_STATES

@@ -18,6 +18,7 @@ INITIAL = "__conclave_initial__"
 LEMMA = "__conclave_lemma__"
 MEASURE = "__conclave_measure__"
 TEMPORAL = "__conclave_temporal__"
+REACHABLE = "__conclave_reachable__"
 
 MARKED = "__conclave_marked__"
 """Where a class keeps the names of its methods, by what they are marked as."""
@@ -31,6 +32,7 @@ _WORDS = {
     TEMPORAL: "a temporal property",
     LEMMA: "a lemma",
     MEASURE: "a measure",
+    REACHABLE: "a property of reachability",
 }
 KINDS = tuple(_WORDS)
 

@@ -100,11 +100,20 @@ def empty_where(what: str, is_left_out: bool = False) -> Callable[[F], F]:
 
 @dataclass(frozen=True)
 class Property:
-    """A named predicate over the states of a model: a function of the model that returns a truth value."""
+    """A named predicate over the states of a model: a function of the model that returns a truth value.
+
+    is_witness: the author asks for a state in which it is false, so that the verdict is the opposite one.
+    """
 
     name: str
     scope: Scope
     function: Callable[[Any], bool]
+    is_witness: bool = False
+
+    @property
+    def is_plain(self) -> bool:
+        """Whether it is just what its function says of each state; an engine that knows no other kind says unknown."""
+        return not self.is_witness
 
     @property
     def told_by(self) -> Callable[[Any], str] | None:

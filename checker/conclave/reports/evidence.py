@@ -74,7 +74,7 @@ def evidence_body(
     shown: Markup = NOTHING
     if verdict.trace is not None and same_run is not None:
         link = element("a", same_run[1], href=f"#{same_run[0]}")
-        shown = element("p", "The run is the same that refutes ", link, ".")
+        shown = element("p", "The run is the same as for ", link, ".")
     elif verdict.trace is not None:
         shown = player(verdict.trace, f"{identity}-data", ending(verdict), explorer)
     return join(
@@ -101,6 +101,8 @@ def ending(verdict: Verdict) -> str:
         return "✗ model error"
     if trace.loop_start is not None:
         return loop_words(trace)
+    if verdict.has_witness:
+        return f"✓ {verdict.property}: reached here"
     return f"✗ {verdict.property} violated here" if verdict.outcome is Outcome.VIOLATED else ""
 
 

@@ -78,7 +78,7 @@ def sequence_svg(trace: Trace, ending: str = "", is_light: bool = False) -> str:
 
     ``is_light``: it is never dark, for places whose own color does not follow the reader's preference.
     """
-    drawing = draw(flow_of(trace), ending, bad=bool(ending))
+    drawing = draw(flow_of(trace), ending, bad=bool(ending) and not ending.startswith("✓"))
     width, height = drawing.width, _HEAD + drawing.height
     style = Markup(
         "".join(

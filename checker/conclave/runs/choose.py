@@ -19,6 +19,7 @@ from conclave.language.properties import (
     lemmas_of,
     temporal_of,
 )
+from conclave.language.witnesses import witnesses_of
 from conclave.runs.claims import claims_about_elections, not_applicable, not_claimed, plain
 
 P = TypeVar("P", Property, TemporalProperty)
@@ -45,6 +46,7 @@ def choose(model: Model, names: Sequence[str] = ()) -> Chosen:
     for a claim that there is not.
     """
     states, temporal = state_properties(model), temporal_properties(model)
+    states += further_properties(model)
     if names:
         states += _told_apart(model, lemmas_of(model))
     known = [NO_MODEL_ERROR.name, *(one.name for one in states), *(one.name for one in temporal)]
@@ -69,6 +71,11 @@ def choose(model: Model, names: Sequence[str] = ()) -> Chosen:
 def state_properties(model: Model) -> list[Property]:
     """All properties of states, those of every election first."""
     return [*claims_about_elections(type(model))[0], *_told_apart(model, invariants_of(model))]
+
+
+def further_properties(model: Model) -> list[Property]:
+    """The properties that engines search for like those of states, but that no single state violates."""
+    return _told_apart(model, witnesses_of(model))
 
 
 def temporal_properties(model: Model) -> list[TemporalProperty]:

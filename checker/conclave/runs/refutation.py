@@ -50,10 +50,10 @@ def _confirm_scope(interpreter: Interpreter, one: Property, state: State) -> Non
 
 def why_refuted(one: Property, trace: Trace, is_shortest: bool) -> str:
     """How the last state of a run that refutes a property looks, in the property's words if it has any."""
-    fewest = " (a shortest counterexample)" if is_shortest else ""
+    fewest = f" (a shortest {'witness' if one.is_witness else 'counterexample'})" if is_shortest else ""
     when = f"After {len(trace)} step{'' if len(trace) == 1 else 's'}{fewest}" if len(trace) else "Initially"
     if one.told_by is None:
-        return f"{when}, the property is false."
+        return f"{when}, the property is {'true' if one.is_witness else 'false'}."
     real = with_real_numbers(trace)
     real.model.load(real.states[-1])
     return f"{when}: {one.told_by(real.model)}."

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import builtins
 from collections import Counter
 from collections.abc import Mapping
 from dataclasses import dataclass, field
@@ -81,6 +82,11 @@ class Verdict:
     overflow: Overflow | None = None
     """The model error, if it is that a size does not suffice."""
 
+    @builtins.property
+    def has_witness(self) -> bool:
+        """Whether its run shows that the property holds: see ``reachable``."""
+        return self.outcome is Outcome.HOLDS and self.trace is not None
+
     def __bool__(self) -> NoReturn:
         """``assert run.verdict(name)`` would pass whatever the answer is."""
         raise UsageError(f"{self!r} is neither true nor false: compare its outcome, or ask for the run's .violated")
@@ -111,6 +117,8 @@ class Judge:
 
     def says(self, one: Property | TemporalProperty, outcome: Outcome, reason: str = "", **evidence: Any) -> Verdict:
         """The verdict about a property; evidence: further fields of it."""
+        if isinstance(one, Property) and one.is_witness:
+            outcome, reason = self._of_witness(outcome, reason)
         return Verdict(
             one.name,
             outcome,
@@ -122,6 +130,14 @@ class Judge:
             horizon=self.horizon,
             **evidence,
         )
+
+    def _of_witness(self, outcome: Outcome, reason: str) -> tuple[Outcome, str]:
+        """Whether a state is reachable, given the answer about the invariant that it is not."""
+        if outcome is Outcome.HOLDS and self.horizon:
+            return Outcome.UNKNOWN, "not reached before the horizon; widen the bound of the model"
+        if outcome is Outcome.HOLDS:
+            return Outcome.VIOLATED, "no run reaches such a state"
+        return Outcome.HOLDS if outcome is Outcome.VIOLATED else outcome, reason.replace("no violation", "no witness")
 
     def failed(self, one: Property | TemporalProperty, fault: ModelFault, trace: Trace, about: str = "") -> Verdict:
         """The verdict that a run comes to a model error. about: words before what is wrong."""
@@ -270,6 +286,11 @@ class Run:
     def violated(self) -> dict[str, Verdict]:
         """The verdicts about what is violated, by property."""
         return {verdict.property: verdict for verdict in self.verdicts if verdict.outcome is Outcome.VIOLATED}
+
+    @property
+    def with_traces(self) -> list[Verdict]:
+        """The verdicts that have a run to show, counterexamples before witnesses."""
+        return sorted((one for one in self.verdicts if one.trace is not None), key=lambda one: one.has_witness)
 
     def __repr__(self) -> str:
         count = Counter(verdict.outcome for verdict in self.verdicts)

@@ -176,6 +176,7 @@ def explore(
     begun = time.perf_counter()
     better = BackgroundCompile(native, working, has_company)
     violated: list[str] = []
+    witnesses = {one.name for one in properties if one.is_witness}
     try:
         last, rate = begun, Rate(begun)
         while working.advance(min(_FIRST_SLICE + (last - begun), _SLICE)) is Status.RUNNING:
@@ -201,7 +202,7 @@ def explore(
                         rate.at(now, search.transitions),
                         deadline.elapsed,
                         search.is_making_room,
-                        tuple(violated),
+                        tuple(name for name in violated if name not in witnesses),
                     )
                 )
             last = now

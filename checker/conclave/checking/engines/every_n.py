@@ -43,8 +43,9 @@ class EveryNEngine(Engine):
     def answer(self, request: Request) -> Run:
         from conclave.every_n.prover import Prover
 
-        asked = [one for one in request.chosen.states if one.scope is Scope.ALWAYS]
-        about_ends: list[Property | TemporalProperty] = [one for one in request.chosen.states if one not in asked]
+        states = [one for one in request.chosen.states if one.is_plain]
+        asked = [one for one in states if one.scope is Scope.ALWAYS]
+        about_ends: list[Property | TemporalProperty] = [one for one in states if one not in asked]
         about_ends += [one for one, claim in request.chosen.temporal if not is_branching(claim)]
         if request.option(CERTIFICATE) is not None and len([*asked, *about_ends]) != 1:
             raise UsageError("--certificate is about one property: name it with --property, such as uniqueness")

@@ -360,7 +360,7 @@ class Simulation:
                 limit=request.memory,
                 rate=self._rate.at(now, steps),
                 seconds=request.deadline.elapsed,
-                violated=tuple(one.name for one in self.found),
+                violated=tuple(one.name for one in self.found if not one.is_witness),
             )
         )
 

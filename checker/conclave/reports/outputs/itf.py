@@ -100,7 +100,7 @@ def itf_value(of: Type, value: Plain) -> Any:
 
 
 def _first(run: Run) -> str | None:
-    trace = next((verdict.trace for verdict in run.verdicts if verdict.trace is not None), None)
+    trace = next((verdict.trace for verdict in run.with_traces), None)
     return None if trace is None else trace_itf(trace)
 
 

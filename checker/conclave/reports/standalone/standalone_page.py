@@ -22,7 +22,7 @@ from conclave.reports.markup import element
 from conclave.reports.resources import resource
 from conclave.reports.standalone.javascript import as_script, literal, packing
 from conclave.reports.standalone.model_data import ModelData
-from conclave.runs.choose import state_properties, temporal_properties
+from conclave.runs.choose import further_properties, state_properties, temporal_properties
 from conclave.runs.claims import not_claimed
 from conclave.runs.real_numbers import names_with_distances
 from conclave.runs.verdict import Outcome, Run
@@ -72,6 +72,7 @@ def standalone_page(
             "explore the model without --output"
         )
     names = [one.name for one in temporal_properties(model) if one.name not in unclaimed]
+    names += [one.name for one in further_properties(model)]
     if count_initial(model) > MOST_INITIAL:
         names = [*(one.name for one in properties), *names]
     data = ModelData(system, properties, title, _told(model, check(names)) if names else ())
