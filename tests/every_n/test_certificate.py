@@ -34,7 +34,6 @@ MODEL = f"{Path(__file__).parent / 'small_models.py'}:Promoted"
 def few_states(monkeypatch: pytest.MonkeyPatch) -> None:
     """Whether the formulas are those of the model is tested in test_validation.py."""
     monkeypatch.setattr(validation, "NODES", 2)
-    monkeypatch.setattr(validation, "MORE", ())
     monkeypatch.setattr(validation, "STATES", 20)
 
 
@@ -108,7 +107,6 @@ def proof_of_runs(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Path]:
     about = ["--property", "done in the end", "order=any"]
     with pytest.MonkeyPatch.context() as patch:
         patch.setattr(validation, "NODES", 1)
-        patch.setattr(validation, "MORE", ())
         assert main(["run", f"{model}:TakesTurns", "--engine", "every-n", *about, "--certificate", str(file)]) == 0
         yield file
 

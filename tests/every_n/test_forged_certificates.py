@@ -103,3 +103,23 @@ def test_a_lemma_is_assumed_as_it_is_shown(lemma: str) -> None:
     except (NotSmtLib, z3.Z3Exception):  # it speaks of something that the model does not know
         return
     assert not verify(text, RULES, GOAL, Limits(20)).accepted
+
+
+@pytest.mark.parametrize(
+    ("lemma", "form"),
+    [
+        ("(forall ((x Int)) (select (_ as-array self.leads) x))", "as-array"),
+        ("(forall ((x Int)) (select (lambda ((y Int)) (self.leads y)) x))", "lambda"),
+        ("(forall ((s (Array Int Bool))) (select ((_ map not) s) 0))", "map"),
+        ("(forall ((x Real)) (<= x x))", "the sort Real"),
+        ("(forall ((f (Array Int Int))) true)", "the sort"),
+        ("(= (str.len (str.from_int n)) 1)", "str.|String"),
+        ("(< (^ 2 n) 9)", "do not admit"),
+        ("((_ at-most 1) (self.leads 0) (self.leads 1))", "at-most"),
+        ("(forall ((x Int)) (! (self.leads x) :pattern ((select (_ as-array self.leads) x))))", "as-array"),
+        ('true) (echo "more"', "no single formula"),
+    ],
+)
+def test_a_form_that_is_not_listed_is_refused_by_name(lemma: str, form: str) -> None:
+    with pytest.raises(NotSmtLib, match=form):
+        _read(RULES, lemma, 1)

@@ -13,7 +13,7 @@ from conclave.base.errors import ModelMistake
 from conclave.every_n.invariants.proof import Gap
 from conclave.every_n.prover import Prover
 from conclave.every_n.translation.steps import rules_of
-from conclave.every_n.validation.sampled import Validation
+from conclave.every_n.validation.sampled import SampledValidation
 from conclave.language.model import Model
 from conclave.language.network import ANY
 from conclave.language.params import UNLIMITED
@@ -270,5 +270,5 @@ def test_a_round_of_a_loop_that_reads_what_another_one_wrote_is_refused() -> Non
 
 def test_what_the_last_round_of_a_loop_writes_remains() -> None:
     rules = rules_of(small.LastOneWins())
-    Validation(small.LastOneWins(), rules).check_rules()
+    SampledValidation(small.LastOneWins(), rules).check_rules()
     assert isinstance(Prover(small.LastOneWins()).prove(small.LastOneWins.is_first), Gap)

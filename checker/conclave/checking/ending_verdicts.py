@@ -52,7 +52,7 @@ class EndingVerdicts:
         if forgets_nothing(model):
             return unknown("a message that was sent may arrive any number of times: use --engine explorer")
         from conclave.every_n.termination.prover import NotShown
-        from conclave.every_n.validation.coded_steps import Wrong
+        from conclave.every_n.validation.findings import Unchecked, Wrong
 
         termination = self._termination
         try:
@@ -61,13 +61,16 @@ class EndingVerdicts:
             return unknown(problem.problem, problem.position)
         try:
             proof = termination.prove(one.name, endings)
-            termination.validate(proof)
+            validated = termination.validate(proof)
         except NotShown as gap:
             return unknown(f"no proof found: {gap}")
+        except Unchecked as problem:
+            return unknown(f"the proof is not validated: {problem}", problem.position)
         except Wrong as problem:
             return unknown(f"the proof failed its test: {problem}. {self._report}", problem.position)
         seconds = time.perf_counter() - started
         notes = [f"the proof of {one.name} uses the {told}" for told in termination.told(proof)]
+        notes.append(f"for {one.name}, {validated}")
         path = self._request.option(CERTIFICATE)
         notes += write_proof(path, self._request, one.name, partial(termination.certificate, proof))
         return self._judge.says(one, Outcome.HOLDS, certificate=path, seconds=seconds), notes

@@ -1,25 +1,27 @@
 """Certificates: a proof for every number of nodes as an SMT-LIB 2 script that any solver can check.
 
 Only the lemmas are taken from a certificate, as formulas. The script that they belong to is written anew from the
-model; this is what solvers are asked, and the certificate has to be the same, word by word. What is shown of a lemma is
-the very formula that is assumed elsewhere.
+model; this is what solvers are asked, and a certificate of the same ``TRANSLATION`` has to be the same, word by word.
+What is shown of a lemma is the very formula that is assumed elsewhere.
 """
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from itertools import chain, count, repeat
 
 import z3
 
 from conclave.base.deadline import GaveUp, until
+from conclave.every_n.admitted_forms import admitted
 from conclave.every_n.invariants.answers import impossible
 from conclave.every_n.invariants.lemmas import Lemma
 from conclave.every_n.invariants.proof import Proof
 from conclave.every_n.termination.endings import Question
 from conclave.every_n.translation.signature import Term, opened, within
 from conclave.every_n.translation.steps import Rules, Step
+from conclave.every_n.validation.findings import NotValidated
 from conclave.smt.certificate import Origin, header
 from conclave.smt.certificate_check import CertificateCheck, preamble, questions, second_word
 from conclave.smt.limits import Limits
@@ -30,6 +32,9 @@ SECOND = "; Conclave certificate, form 2: lemmas for every number of nodes"
 """Of certificates whose variables have other names. Their lemmas are read, and what is asked is written anew."""
 ENDING = "; Conclave certificate, form 4: why runs end, for every number of nodes"
 """Of certificates about runs: the measures are those of the model, and no formula is the property."""
+
+TRANSLATION = "(set-info :source |Conclave, translation 2|)"
+"""Changes whenever the formulas of a model do. Of a certificate without it, the lemmas alone are read."""
 
 PROPERTY = "property"
 """What a certificate calls the property, if it is one of states."""
@@ -80,11 +85,17 @@ def _text(
 
 
 def verify(
-    text: str, rules: Rules, goal: Lemma | None, limits: Limits, asked: Sequence[Question] = ()
+    text: str,
+    rules: Rules,
+    goal: Lemma | None,
+    limits: Limits,
+    asked: Sequence[Question] = (),
+    validate: Callable[[Sequence[Lemma]], object] = lambda _: None,
 ) -> CertificateCheck:
     """Check a certificate against the model and the property that it names; never raises for a bad one.
 
-    goal: a property of states; None for one of runs, of which ``asked`` has to be shown.
+    goal: a property of states; None for one of runs, of which ``asked`` has to be shown. validate: compares the
+    formulas with the model, given the lemmas.
     """
     try:
         script = list(commands(text))
@@ -93,14 +104,21 @@ def verify(
         said |= {f"lemma {k + 1}": _read(rules, one, k + 1) for k, one in enumerate(lemmas)}
         asserted = {f"(assert {symbol(name)})": name for name in said}
         used = [[asserted[one] for one in question if one in asserted] for question in questions(script)]
+        is_current = any(words(part) == words(TRANSLATION) for _, part in script)
+        if not is_current:  # the questions may be others, or in another order
+            names = [_echo(one) for one in _questions(rules, said, asked)]
+            told = [part for name, part in script if name == "echo"]
+            used = [_used_for(name, told, used) or [*said] for name in names]
         demanded = list(commands("\n".join(_script(rules, said, used, asked))))
-        is_same = [words(part) for _, part in demanded] == [words(part) for _, part in script]
-        if not is_same and not text.startswith(SECOND):
+        if is_current and [words(part) for _, part in demanded] != [words(part) for _, part in script]:
             return CertificateCheck(False, "it says or asks other things than the model demands")
         with until(limits):
             proved = [_needed(preamble(demanded), question) for question in questions(demanded)]
             if None in proved:
                 return CertificateCheck(False, "Z3 does not find that the lemmas prove the property")
+            validate([Lemma((), one.formula) for one in said.values()])
+    except NotValidated as problem:
+        return CertificateCheck(False, f"the formulas are not known to be what the model does: {problem}")
     except (NotSmtLib, z3.Z3Exception) as problem:
         return CertificateCheck(False, f"the certificate cannot be read: {problem}")
     except GaveUp as problem:
@@ -108,7 +126,14 @@ def verify(
     short = [(name, part) for name, part in demanded if name not in ("push", "assert", "check-sat")]
     for question in proved:
         short += [("push", "(push 1)"), *(("assert", one) for one in question or ()), ("check-sat", "(check-sat)")]
-    return second_word(short, len(proved), limits, (("full-saturate-quant", "true"), ("arrays-exp", "true")))
+    found = second_word(short, len(proved), limits, (("full-saturate-quant", "true"), ("arrays-exp", "true")))
+    anew = "" if is_current else "; an earlier version wrote the file, so only its lemmas were read"
+    return replace(found, reason=found.reason + anew)
+
+
+def _used_for(echo: str, told: Sequence[str], used: Sequence[Sequence[str]]) -> list[str]:
+    """The lemmas that a certificate assumes in the questions with some name."""
+    return list(dict.fromkeys(name for one, names in zip(told, used, strict=False) if one == echo for name in names))
 
 
 def _needed(before: Sequence[str], question: Sequence[str]) -> Sequence[str] | None:
@@ -135,8 +160,6 @@ def statement(formula: Term, number: int) -> Statement:
         if not z3.is_quantifier(one):
             parts = [renamed(part) for part in one.children()]
             return one.decl()(*parts) if parts else one
-        if one.is_lambda():
-            raise NotSmtLib("a lemma speaks of functions as values")
         names = [z3.Const(f"v{number}.{next(numbers)}", one.var_sort(k)) for k in range(one.num_vars())]
         terms = [z3.substitute_vars(part, *reversed(names)) for part in (one.body(), *_patterns(one))]
         patterns = [z3.MultiPattern(*part.children()) for part in terms[1:]]
@@ -166,10 +189,8 @@ def _script(
     has to be shown besides. There, bound variables have names by their place: Z3 may exchange those of equal formulas.
     """
     yield "(set-logic ALL)"
-    every = list(asked)
-    for name, lemma in said.items():
-        for step in (rules.initially, *rules.steps):
-            every.append(Question(f"{step.name} keeps: {name}", "", [step.guard, *lemma.broken_after(step)]))
+    yield TRANSLATION
+    every = _questions(rules, said, asked)
     if asked:
         every = [replace(one, formulas=[statement(part, 0).formula for part in one.formulas]) for one in every]
     axioms = [statement(one, 0).formula for one in rules.axioms] if asked else rules.axioms
@@ -179,11 +200,23 @@ def _script(
         yield f"(define-fun {symbol(name)} () Bool\n{lemma.formula.sexpr()})"
     at_first = {f"{rules.initially.name} keeps: {name}" for name in said}
     for one, known in zip(every, chain(used, repeat(())), strict=False):
-        yield f'(push 1)\n(echo "{one.name.replace(chr(34), chr(39))}")'
+        yield f"(push 1)\n{_echo(one)}"
         yield from (f"(assert {symbol(name)})" for name in known if one.name not in at_first)
         for formula in (*axioms, *one.formulas):
             yield f"(assert {formula.sexpr()})"
         yield "(check-sat)\n(pop 1)"
+
+
+def _questions(rules: Rules, said: Mapping[str, Statement], asked: Sequence[Question]) -> list[Question]:
+    every = list(asked)
+    for name, lemma in said.items():
+        for step in (rules.initially, *rules.steps):
+            every.append(Question(f"{step.name} keeps: {name}", "", [step.guard, *lemma.broken_after(step)]))
+    return every
+
+
+def _echo(question: Question) -> str:
+    return f'(echo "{question.name.replace(chr(34), chr(39))}")'
 
 
 def _declarations(formulas: Sequence[Term]) -> Iterator[str]:
@@ -199,12 +232,6 @@ def _read(rules: Rules, text: str, number: int) -> Statement:
     known = {one.name(): one for one in symbols if one.kind() == z3.Z3_OP_UNINTERPRETED}
     known |= {leaf.name: leaf.function for leaf in rules.leaves.values()}
     kinds = (kind.sort for leaf in rules.leaves.values() for kind in (*leaf.keys, leaf.value))
+    kinds = (sort.domain() if sort.kind() == z3.Z3_ARRAY_SORT else sort for sort in kinds)
     sorts = {sort.name(): sort for sort in kinds if sort.kind() == z3.Z3_DATATYPE_SORT}
-    found = list(z3.parse_smt2_string(f"(assert {text})", sorts=sorts, decls=known))
-    if len(found) != 1:
-        raise NotSmtLib("a lemma is no single formula")
-    for one in within(found[0]):
-        is_free = z3.is_app(one) and one.decl().kind() == z3.Z3_OP_UNINTERPRETED
-        if is_free and not (one.decl().name() in known and known[one.decl().name()].eq(one.decl())):
-            raise NotSmtLib(f"the model does not say what {one.decl().name()} is")
-    return statement(found[0], number)
+    return statement(admitted(text, known, sorts), number)

@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator
-from functools import cached_property
+from collections.abc import Callable, Iterator, Sequence
+from functools import cached_property, partial
 from typing import Any
 
 from conclave.base.errors import ModelMistake
@@ -16,13 +16,13 @@ from conclave.every_n.invariants.samples import samples
 from conclave.every_n.invariants.sentences import sentence
 from conclave.every_n.invariants.small_instance import state_with
 from conclave.every_n.invariants.worlds import Tables
+from conclave.every_n.translation.evidence import Claim
 from conclave.every_n.translation.majorities import told_of_most
 from conclave.every_n.translation.remembering import remembering
 from conclave.every_n.translation.signature import outermost_quantifiers
 from conclave.every_n.translation.steps import rules_of
-from conclave.every_n.validation.coded_steps import Wrong
 from conclave.every_n.validation.formula_code import speaks_of_unknowns
-from conclave.every_n.validation.sampled import Validation
+from conclave.every_n.validation.validator import Validator
 from conclave.language.lemmas import lemmas_for
 from conclave.language.model import Model
 from conclave.language.properties import Scope
@@ -86,17 +86,21 @@ class Prover:
         lemmas = [] if step.is_first else [self._goal(function), *self._lemmas(function)]
         return state_with(self._rules, [step.guard, *gap.lemma.broken_after(step)], lemmas) or ""
 
-    def validate(self, function: Callable[[Any], bool], proof: Proof) -> None:
-        """Raises ``Wrong`` unless the formulas of a proof say what the model does, as far as small instances tell."""
+    def validate(self, function: Callable[[Any], bool], proof: Proof) -> str:
+        """Which checks the formulas of a proof have passed, in words. Raises ``NotValidated``."""
         goal, *lemmas = proof
-        self._validation.check_property(function, goal, lemmas)
+        told = self._validate(function, goal, lemmas)
+        self._validator.sampled.check_lemmas(lemmas)
+        return told
+
+    def _validate(self, function: Callable[[Any], bool], goal: Lemma, lemmas: Sequence[Lemma]) -> str:
+        told = self._validator.check([Claim(goal.everywhere, function, branches=goal.branches)], [goal, *lemmas])
+        self._validator.sampled.check_property(function, goal)
+        return told
 
     @cached_property
-    def _validation(self) -> Validation:
-        """The rules, which agree with the model."""
-        found = Validation(self._model, self._rules)
-        found.check_rules()
-        return found
+    def _validator(self) -> Validator:
+        return Validator(self._model, self._rules)
 
     def told(self, proof: Proof) -> list[str]:
         """The lemmas of a proof in words, short ones first."""
@@ -110,11 +114,7 @@ class Prover:
     def check(self, text: str, function: Callable[[Any], bool], limits: Limits) -> CertificateCheck:
         """Whether a certificate proves a property, and the model does what it says."""
         goal = self._goal(function)
-        try:
-            self._validation.check_property(function, goal, [])
-        except Wrong as problem:
-            return CertificateCheck(False, f"the formulas are not what the model does: {problem}")
-        return verify(text, self._rules, goal, limits)
+        return verify(text, self._rules, goal, limits, (), partial(self._validate, function, goal))
 
     def _goal(self, function: Callable[[Any], bool]) -> Lemma:
         return goal_of(self._rules.vocabulary, function)

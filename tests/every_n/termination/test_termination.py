@@ -12,7 +12,7 @@ from conclave.every_n.termination.endings import Endings
 from conclave.every_n.termination.falling import check_endings
 from conclave.every_n.termination.prover import EndProof, NotShown, Termination
 from conclave.every_n.validation import sampled as validation
-from conclave.every_n.validation.coded_steps import Wrong
+from conclave.every_n.validation.findings import Wrong
 from conclave.language.formula import Formula, atom
 from conclave.language.model import Model
 from conclave.models.bully import Bully
@@ -50,7 +50,6 @@ def test_news_of_the_leader_do_not_keep_an_election_from_its_end() -> None:
 @pytest.fixture(autouse=True)
 def _few_nodes(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(validation, "NODES", 2)
-    monkeypatch.setattr(validation, "MORE", ())
 
 
 SLOW = () if is_full else (endless.GoesRound, endless.SwallowsAll, endless.StandsAgain, endless.NeedNotStand)
@@ -132,7 +131,7 @@ def test_the_verdict_names_what_runs_out() -> None:
 def test_a_wrong_proof_fails_its_test(of: type[Model], why: str) -> None:
     found, endings = endings_of(of())
     with pytest.raises(Wrong, match=why):
-        check_endings(found._validation, endings)
+        check_endings(found._validator.sampled, endings)
 
 
 class OfNodes(endless.Ends):

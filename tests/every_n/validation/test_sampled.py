@@ -25,8 +25,8 @@ from conclave.every_n.translation import (
 )
 from conclave.every_n.translation.steps import rules_of
 from conclave.every_n.validation import sampled as validation
-from conclave.every_n.validation.coded_steps import Wrong
-from conclave.every_n.validation.sampled import Validation
+from conclave.every_n.validation.findings import Wrong
+from conclave.every_n.validation.sampled import SampledValidation
 from conclave.language.model import Model
 from tests.every_n.clerks import Clerks
 from tests.every_n.corners import Corners
@@ -122,13 +122,12 @@ MISTAKES_IN_QUEUES = [
 @pytest.fixture(autouse=True)
 def _few_states(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(validation, "NODES", 3)
-    monkeypatch.setattr(validation, "MORE", ())
     monkeypatch.setattr(validation, "STATES", 40)
 
 
 @pytest.mark.parametrize("of", [Corners, Walks, Clerks, MadeSets, WaitingLines])
 def test_formulas_say_what_the_model_does(of: type[Model]) -> None:
-    Validation(of(), rules_of(of())).check_rules()
+    SampledValidation(of(), rules_of(of())).check_rules()
 
 
 EVERY: list[tuple[type[Model], Any, str, str, str]] = [
@@ -154,7 +153,7 @@ def test_a_mistake_in_the_translation_is_noticed(
     for place in (owner, *(one for one in (execution, expressions, loops, steps) if hasattr(one, name))):
         monkeypatch.setattr(place, name, space[name])
     with pytest.raises(Wrong):
-        Validation(of(), rules_of(of())).check_rules()
+        SampledValidation(of(), rules_of(of())).check_rules()
 
 
 def test_a_lemma_about_earlier_states_can_be_asked_by_itself() -> None:

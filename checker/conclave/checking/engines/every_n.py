@@ -42,6 +42,7 @@ class EveryNEngine(Engine):
 
     def answer(self, request: Request) -> Run:
         from conclave.every_n.prover import Prover
+        from conclave.smt.solvers import session
 
         states = [one for one in request.chosen.states if one.is_plain]
         asked = [one for one in states if one.scope is Scope.ALWAYS]
@@ -57,7 +58,7 @@ class EveryNEngine(Engine):
         notes: list[str] = []
         interrupted = False
         try:
-            with until(request.deadline):
+            with until(request.deadline), session():
                 prover = Prover(request.model) if asked else None
                 for one in asked:
                     assert prover is not None
@@ -95,9 +96,11 @@ class EveryNEngine(Engine):
 def obstacle(model: Model) -> str | None:
     """Why nothing can be proved of a model for every number of nodes; None if its rules can be translated."""
     from conclave.every_n.translation.steps import rules_of
+    from conclave.smt.solvers import session
 
     try:
-        rules_of(model)
+        with session():
+            rules_of(model)
     except ConclaveError as problem:
         return str(problem).partition("\n")[0]
     return None
@@ -130,7 +133,7 @@ def _confirmed(request: Request, verdicts: list[Verdict]) -> list[Verdict]:
 def _decided(prover: Prover, one: Property, judge: Judge, request: Request) -> tuple[Verdict, list[str]]:
     """The verdict about a property, and what it rests on, in words."""
     from conclave.every_n.invariants.proof import Gap
-    from conclave.every_n.validation.coded_steps import Wrong
+    from conclave.every_n.validation.findings import Unchecked, Wrong
 
     started, path = time.perf_counter(), request.option(CERTIFICATE)
     proof = prover.prove(one.function)
@@ -142,10 +145,14 @@ def _decided(prover: Prover, one: Property, judge: Judge, request: Request) -> t
             why += f". Before the step: {state}; all else as it begins. If no run gets there, say why in a @lemma"
         return judge.says(one, Outcome.UNKNOWN, why, **evidence), []
     try:
-        prover.validate(one.function, proof)
+        validated = prover.validate(one.function, proof)
+    except Unchecked as problem:
+        why = f"the proof is not validated: {problem}"
+        return judge.says(one, Outcome.UNKNOWN, why, position=problem.position, **evidence), []
     except Wrong as problem:
         why = f"the proof failed its test: {problem}. {REPORT}"
         return judge.says(one, Outcome.UNKNOWN, why, position=problem.position, **evidence), []
     notes = [f"the proof of {one.name} uses the lemma: {lemma}" for lemma in prover.told(proof)]
+    notes.append(f"for {one.name}, {validated}")
     notes += write_proof(path, request, one.name, partial(prover.certificate, proof))
     return judge.says(one, Outcome.HOLDS, certificate=path, **evidence), notes

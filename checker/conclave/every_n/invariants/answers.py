@@ -17,6 +17,7 @@ from conclave.every_n.invariants.lemmas import Lemma
 from conclave.every_n.invariants.small_instance import SmallInstance
 from conclave.every_n.translation.signature import Term
 from conclave.every_n.translation.steps import Rules
+from conclave.smt.solvers import check, new_context
 
 SEEDS = (0, 1, 2)
 SOON = 1_000_000
@@ -98,14 +99,14 @@ def attempt(text: str, is_free: bool, effort: int, seed: int, names: Sequence[st
     what Z3 has learned from others.
     """
     keep_going()
-    context = z3.Context()
+    context = new_context()
     solver = z3.SimpleSolver(ctx=context)
     solver.set("smt.random_seed", seed)
     solver.set("smt.mbqi", is_free)
     solver.set("smt.phase_selection", 0)  # a lemma counts as false until it is needed
     solver.set("rlimit", effort)
     solver.from_string(text)
-    if solver.check(*(z3.Bool(name, context) for name in names)) != z3.unsat:
+    if check(solver, *(z3.Bool(name, context) for name in names)) != z3.unsat:
         return None
     core = {one.decl().name() for one in solver.unsat_core()}
     return [name for name in names if name in core]

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import inspect
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
 from itertools import chain, count
 from typing import Any
@@ -14,6 +14,7 @@ from conclave.base.errors import ModelMistake
 from conclave.every_n.invariants.lemmas import Lemma
 from conclave.every_n.invariants.patterns import patterned
 from conclave.every_n.invariants.phrasing import with_variables, written_out
+from conclave.every_n.translation.evidence import Claim
 from conclave.every_n.translation.execution import Execution
 from conclave.every_n.translation.history import History
 from conclave.every_n.translation.majorities import told_of_most
@@ -21,17 +22,19 @@ from conclave.every_n.translation.places import REMEDY, SELF
 from conclave.every_n.translation.signature import Kind, Term, as_term, has_quantifier, is_term, opened
 from conclave.every_n.translation.vocabulary import Vocabulary
 from conclave.language.source_places import position_of
+from conclave.smt.solvers import check
 
 
 def goal_of(vocabulary: Vocabulary, function: Callable[[Any], bool]) -> Lemma:
     """What a property says of a state."""
-    return _lemma(vocabulary, _said(vocabulary, function), _names(function))
+    claim = claim_of(vocabulary, function)
+    return replace(_lemma(vocabulary, claim.formula, _names(function)), branches=claim.branches)
 
 
 def lemmas_of(vocabulary: Vocabulary, function: Callable[[Any], bool]) -> list[Lemma]:
     """What a lemma says of a state: each part is proved on its own. The first line of its docstring tells it."""
     names, said = _names(function), (inspect.getdoc(function) or function.__name__).partition("\n")[0]
-    formula = with_variables(written_out(_said(vocabulary, function), vocabulary.kinds))
+    formula = with_variables(written_out(claim_of(vocabulary, function).formula, vocabulary.kinds))
     found = [_lemma(vocabulary, one, names) for one in _parts(formula)]
     return [replace(one, said=said) for one in found if not _says_nothing(vocabulary, one)]
 
@@ -44,7 +47,7 @@ def _says_nothing(vocabulary: Vocabulary, lemma: Lemma) -> bool:
     solver.set("rlimit", 10_000)
     solver.add(*vocabulary.typing(lemma.formula), *(kind.holds(one) for one, kind in lemma.variables))
     solver.add(z3.Not(lemma.formula))
-    return bool(solver.check() == z3.unsat)
+    return bool(check(solver) == z3.unsat)
 
 
 def held_now(vocabulary: Vocabulary, history: History) -> Lemma:
@@ -56,12 +59,15 @@ def held_now(vocabulary: Vocabulary, history: History) -> Lemma:
     )
 
 
-def _said(vocabulary: Vocabulary, function: Callable[[Any], bool]) -> Term:
-    found = Execution(vocabulary).call(function, [SELF])
+def claim_of(vocabulary: Vocabulary, function: Callable[..., Any], arguments: Sequence[Any] = ()) -> Claim:
+    """That a predicate is true."""
+    execution = Execution(vocabulary)
+    with execution.looking():
+        found = execution.call(function, [SELF, *arguments])
     if not isinstance(found, bool) and not (is_term(found) and z3.is_bool(found)):
         problem = f"{function.__name__}, which does not always return a truth value,"
         raise ModelMistake(f"{problem} cannot be translated for every n", REMEDY, position_of(function))
-    return as_term(found)
+    return Claim(as_term(found), function, arguments, branches=execution.branches)
 
 
 def _names(function: Callable[[Any], bool]) -> Iterator[str]:

@@ -15,6 +15,7 @@ from conclave.every_n.invariants.patterns import has_short_pattern, patterned
 from conclave.every_n.invariants.predicates import Subject
 from conclave.every_n.invariants.worlds import World
 from conclave.every_n.translation.changes import mentions
+from conclave.every_n.translation.evidence import Branch
 from conclave.every_n.translation.signature import Kind, Term, within
 from conclave.every_n.translation.steps import Step
 
@@ -28,7 +29,7 @@ class Lemma:
 
     parts: predicates of a guessed one, and whether each is to be true; one of them has to be as said. said: what the
     docstring says of one that the model states. says_where: the formula says itself for which values, so that
-    all numbers are meant; otherwise those of the types.
+    all numbers are meant; otherwise those of the types. branches: of the method, if it is a property.
     """
 
     variables: Sequence[tuple[Term, Kind]]
@@ -36,6 +37,7 @@ class Lemma:
     parts: Sequence[tuple[Term, bool]] = ()
     said: str = ""
     says_where: bool = False
+    branches: Sequence[Branch] = ()
 
     @cached_property
     def _inside(self) -> list[Term]:

@@ -27,6 +27,7 @@ from conclave.every_n.translation.signature import (
 )
 from conclave.every_n.translation.steps import Rules, Step
 from conclave.language.party import OneParty
+from conclave.smt.solvers import check
 
 TERMS = 3
 """So many endless numbers are there."""
@@ -103,7 +104,7 @@ class SmallInstance:
         self._assume(assumed)
         self._solver.set("rlimit", EFFORT)
         told = [self._flags[key], *(self._flags[one,] for one in assumed)]
-        if self._solver.check(*told) != z3.sat:
+        if check(self._solver, *told) != z3.sat:
             return None
         unusual = []
         for leaf in (one for one in self._rules.leaves.values() if one not in self._rules.names):
@@ -112,13 +113,13 @@ class SmallInstance:
                 keep_going()
                 place = leaf(*keys)
                 usual = self._written_out(place == self._rules.initially.after(place))
-                if self._solver.check(*told, usual) == z3.sat:
+                if check(self._solver, *told, usual) == z3.sat:
                     told.append(usual)
-                elif self._solver.check(*told) == z3.sat:
+                elif check(self._solver, *told) == z3.sat:
                     value = self._solver.model().eval(place, True)
                     told.append(place == value)
                     unusual.append((place, value))
-        nobody = self._solver.model().eval(NOBODY, True) if self._solver.check(*told) == z3.sat else NOBODY
+        nobody = self._solver.model().eval(NOBODY, True) if check(self._solver, *told) == z3.sat else NOBODY
         return [(place, NOBODY if value.eq(nobody) else value) for place, value in unusual]
 
     def _all_of(self, kind: Kind) -> list[Term]:
@@ -147,9 +148,9 @@ class SmallInstance:
 
         def core(few: Sequence[Lemma]) -> Sequence[Lemma] | None:
             keep_going()
-            return self._core(few) if self._solver.check(*(self._flags[one,] for one in few)) == z3.unsat else None
+            return self._core(few) if check(self._solver, *(self._flags[one,] for one in few)) == z3.unsat else None
 
-        is_possible = self._solver.check(*(self._flags[one,] for one in assumed)) == z3.sat
+        is_possible = check(self._solver, *(self._flags[one,] for one in assumed)) == z3.sat
         found = None if is_possible else _fewest(core, assumed)
         self._solver.pop()
         return found
@@ -168,7 +169,8 @@ class SmallInstance:
         if (step, lemma) not in self._flags:
             self._add((step, lemma), self._said(lemma.broken_after(step)))
         self._solver.set("rlimit", effort)
-        return self._solver.check(*(self._flags[key] for key in [(step,), (step, lemma), *((one,) for one in assumed)]))
+        keys = [(step,), (step, lemma), *((one,) for one in assumed)]
+        return check(self._solver, *(self._flags[key] for key in keys))
 
     def _assume(self, lemmas: Sequence[Lemma]) -> None:
         """Have a flag for each lemma."""

@@ -8,20 +8,22 @@ is asked of fairness but that a possible step is taken in the end, if nothing el
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import cached_property
 from itertools import product
 from typing import Any
 
 import z3
 
+from conclave.every_n.invariants.goals import claim_of
 from conclave.every_n.invariants.patterns import patterned
 from conclave.every_n.termination.measures import Measure, made_up
+from conclave.every_n.translation.evidence import Claim
 from conclave.every_n.translation.execution import Execution
-from conclave.every_n.translation.places import SELF
 from conclave.every_n.translation.records import Fields
-from conclave.every_n.translation.signature import FALSE, TRUE, Term, as_term, is_term
+from conclave.every_n.translation.signature import FALSE, TRUE, Term, is_term
 from conclave.every_n.translation.steps import Rules, Step
+from conclave.every_n.validation.refinement import Ends
 from conclave.language.endings import ending, fulfilled, steps_that_end
 from conclave.language.formula import Atom, Formula, atom, eventually_always
 from conclave.language.model import Model, Rule
@@ -30,6 +32,7 @@ from conclave.language.network import Order
 from conclave.language.properties import Property, is_asked_beside
 from conclave.language.rules import Fairness, RuleKind
 from conclave.language.timers import tick
+from conclave.smt.solvers import check
 
 EFFORT = 1_000_000
 """What Z3 may do to see that a message arrives whatever it says."""
@@ -56,6 +59,7 @@ class Endings:
         of = normal(claim)
         self.ending, self.fulfilled, self._assumed = ending(of), fulfilled(of), set(steps_that_end(of))
         self._declared = {rule.name: rule for rule in model.rules}
+        self._claims: list[Claim] = []
 
     @cached_property
     def ends_well(self) -> Term:
@@ -88,8 +92,17 @@ class Endings:
     @property
     def at_the_end(self) -> Question:
         """That the claim holds wherever a run may end."""
-        over = [self._impossible(step) for step in self._rules.steps if self._is_known(step)]
-        return Question("the end", self.problem, [z3.Not(self.ends_well), *over])
+        return Question("the end", self.problem, [z3.Not(self.ends_well), *self.ends.formulas])
+
+    @cached_property
+    def ends(self) -> Ends:
+        """What is true wherever a run may end."""
+        return Ends([self._impossible(step) for step in self._rules.steps if self._is_known(step)], self.goes_on)
+
+    @property
+    def claims(self) -> list[Claim]:
+        """What the questions made so far say of the predicates of the model."""
+        return self._claims
 
     def goes_on(self, rule: Rule) -> bool:
         """Whether no run ends where a rule has a step."""
@@ -156,7 +169,7 @@ class Endings:
         solver.set("rlimit", EFFORT)
         solver.add(variable.kind.holds(first), variable.leaves[0](source, target, *parts) > 0, step.guard)
         solver.add(z3.Not(z3.substitute(step.guard, *zip(_parts(message), parts, strict=True))))
-        return bool(solver.check() == z3.unsat)
+        return bool(check(solver) == z3.unsat)
 
     def _impossible(self, step: Step) -> Term:
         """That a step is not possible, whatever the values of its parameters.
@@ -177,8 +190,9 @@ class Endings:
                 return TRUE if value else FALSE
             case Literal(Atom() as atom, positive):
                 assert atom.predicate is not None
-                found = as_term(Execution(self._rules.vocabulary).call(atom.predicate, [SELF, *atom.arguments]))
-                return found if positive else z3.Not(found)
+                found = claim_of(self._rules.vocabulary, atom.predicate, atom.arguments)
+                self._claims.append(found if positive else replace(found, formula=z3.Not(found.formula), value=False))
+                return self._claims[-1].formula
             case All(parts) | Some(parts):
                 told = [self._said(one) for one in sorted(parts, key=str)]
                 return z3.And(told) if isinstance(of, All) else z3.Or(told)

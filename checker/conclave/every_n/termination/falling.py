@@ -14,10 +14,10 @@ from conclave.base.deadline import keep_going
 from conclave.base.errors import ModelFault
 from conclave.every_n.termination.endings import Endings
 from conclave.every_n.termination.measures import Measure
-from conclave.every_n.validation.coded_steps import Wrong
+from conclave.every_n.validation.findings import Wrong
 from conclave.every_n.validation.instances import Copies, Instance
 from conclave.every_n.validation.points import Point
-from conclave.every_n.validation.sampled import Validation
+from conclave.every_n.validation.sampled import SampledValidation
 from conclave.language.formula import Atom
 from conclave.language.model import State
 from conclave.language.negation_normal_form import All, Literal, Normal, Some, Truth
@@ -34,7 +34,7 @@ Level = tuple[int, ...]
 """What is lowered or raised as a whole."""
 
 
-def check_endings(validation: Validation, endings: Endings) -> None:
+def check_endings(validation: SampledValidation, endings: Endings) -> None:
     """Raises ``Wrong`` where a step of a small instance lowers no measure, or a run ends otherwise than it should."""
     measures = endings.measures
     values = [validation.coder.function(one.value) for one in measures]

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import dataclass
-from functools import cached_property
+from functools import cached_property, partial
 
 from conclave.base.errors import ModelMistake
 from conclave.every_n.certificate import certificate_of_runs, verify
@@ -19,8 +19,7 @@ from conclave.every_n.termination.measures import measures_of
 from conclave.every_n.translation.remembering import remembering
 from conclave.every_n.translation.signature import Term
 from conclave.every_n.translation.steps import rules_of
-from conclave.every_n.validation.coded_steps import Wrong
-from conclave.every_n.validation.sampled import Validation
+from conclave.every_n.validation.validator import Validator
 from conclave.language.formula import Formula
 from conclave.language.lemmas import lemmas_for
 from conclave.language.model import Model
@@ -99,10 +98,16 @@ class Termination:
         measures = [f"measure: {one.said}" for one in proof.endings.measures]
         return [*measures, *dict.fromkeys(f"lemma: {one.said}" for one in proof.lemmas)]
 
-    def validate(self, proof: EndProof) -> None:
-        """Raises ``Wrong`` where small instances contradict a proof, or the formulas that it is about."""
-        self._validation.check_lemmas([*proof.lemmas])
-        check_endings(self._validation, proof.endings)
+    def validate(self, proof: EndProof) -> str:
+        """Which checks a proof and its formulas have passed, in words. Raises ``NotValidated``."""
+        told = self._validate(proof.endings, [*proof.lemmas])
+        self._validator.sampled.check_lemmas([*proof.lemmas])
+        return told
+
+    def _validate(self, endings: Endings, lemmas: Sequence[Lemma]) -> str:
+        told = self._validator.check(endings.claims, lemmas, endings.ends)
+        check_endings(self._validator.sampled, endings)
+        return told
 
     def certificate(self, proof: EndProof, origin: Origin) -> str:
         """A proof as a text that any solver can check."""
@@ -114,18 +119,11 @@ class Termination:
         asked = [
             one.easier if one.easier and f'(echo "{one.easier.name}")' in text else one for one in endings.questions
         ]
-        try:
-            check_endings(self._validation, endings)
-        except Wrong as problem:
-            return CertificateCheck(False, f"the formulas are not what the model does: {problem}")
-        return verify(text, self._rules, None, limits, asked)
+        return verify(text, self._rules, None, limits, asked, partial(self._validate, endings))
 
     @cached_property
-    def _validation(self) -> Validation:
-        """The rules, which agree with the model."""
-        found = Validation(self._model, self._rules)
-        found.check_rules()
-        return found
+    def _validator(self) -> Validator:
+        return Validator(self._model, self._rules)
 
     def _lemmas(self, name: str) -> list[Lemma]:
         return [part for one in lemmas_for(self._model, name) for part in self._stated[one]]

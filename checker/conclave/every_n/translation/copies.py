@@ -35,6 +35,17 @@ def once_more(leaf: Leaf, made: Sequence[Write], keys: tuple[Term, ...]) -> Term
     return value_after(leaf, made, keys) + 1 if leaf.value is COPIES else TRUE
 
 
+def exact_copies(leaf: Leaf, made: Sequence[Write], keys: tuple[Term, ...]) -> Term:
+    """How many messages like one are on a link after some writes, also if formulas do not count them."""
+    if leaf.value is COPIES:
+        return value_after(leaf, made, keys)
+    found = leaf.copies(*keys)
+    for write in made:  # a message is sent, the link is emptied, or a message arrives
+        new = found + 1 if z3.is_true(write.value) else z3.IntVal(0) if z3.is_false(write.value) else found - 1
+        found = z3.If(write.at(keys)[0], new, found)
+    return found
+
+
 def nothing(leaf: Leaf) -> Term:
     """What a network or a set holds for what is not in it."""
     return z3.IntVal(0) if leaf.value is COPIES else FALSE

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from contextlib import suppress
 from typing import Any
 
 import z3
@@ -86,6 +87,8 @@ def variable_of(execution: Execution, name: str, declared: Domain[Any]) -> Varia
         (node, ends), kind = _ends_of(execution, declared), execution.kind(declared.carries)
         value = COPIES if execution.vocabulary.counts_messages else BOOL
         leaf = Leaf(name, (*node.parts, *node.parts, *kind.parts), value, is_network=True)
+        with suppress(ModelMistake):
+            execution.vocabulary.capacities[name] = execution.bound(declared.capacity, declared)
         return Variable((leaf,), kind, whole, ends)
     keys: list[Kind] = []
     while isinstance(declared, domains.Map | domains.Variable):

@@ -15,7 +15,8 @@ import z3
 from conclave.base.errors import ModelMistake, Position
 from conclave.every_n.translation import queues
 from conclave.every_n.translation.changes import Access, Round, Write, value_after
-from conclave.every_n.translation.copies import Total, nothing, number_of_all, number_of_copies, once_more
+from conclave.every_n.translation.copies import Total, exact_copies, nothing, number_of_all, number_of_copies, once_more
+from conclave.every_n.translation.evidence import Summed
 from conclave.every_n.translation.expressions import is_number, is_plain
 from conclave.every_n.translation.history import history_of
 from conclave.every_n.translation.loops import Loops
@@ -171,6 +172,8 @@ class Execution(Loops):
         for taken, body in ((condition, statement.body), (z3.Not(condition), statement.orelse)):
             frame.names = dict(names)
             self.path = start = z3.And(before, taken)
+            if body:
+                self.branch(body[0], frame)
             self.block(body, frame)
             ends.append((self.path, frame.names))
             goes_on &= self.path is start
@@ -388,7 +391,13 @@ class Execution(Loops):
             known = self.vocabulary.constants.get(of.leaf.name)
             return value_after(of.leaf, made, (*of.keys, *parts_of(of.kind, one))) if known is None else known
 
-        return Elements(of.kind, holds, may_repeat, copies if of.leaf.value is COPIES else None)
+        def weight(one: Any) -> Term:
+            return exact_copies(of.leaf, made, (*of.keys, *parts_of(of.kind, one)))
+
+        if not of.leaf.is_network:
+            return Elements(of.kind, holds)
+        most = self.vocabulary.capacities.get(of.leaf.name)
+        return Elements(of.kind, holds, may_repeat, copies if of.leaf.value is COPIES else None, False, weight, most)
 
     def _ever(self, of: Sequence[Any], node: ast.AST, frame: Frame) -> Elements:
         """What a variable of a node has held so far, or several at the same time."""
@@ -513,6 +522,13 @@ class Execution(Loops):
             cases = (z3.simplify(z3.substitute(holds, (element[0], one))) for one in few)
             return z3.Sum(z3.IntVal(0), *(z3.If(one, 1, 0) for one in cases))
         found = self.number_of(element, holds, over.may_repeat)
+        if over.weight is not None:
+            self.witness(found, Summed(element, holds, over.weight(over.kind.value(element)), over.most))
+        elif not over.may_repeat:
+            kind = over.kind.parts[0]
+            is_range = kind is over.kind and kind.low is not None
+            most = kind.high - kind.low + (kind.optional is not None) if is_range else None
+            self.witness(found, Summed(element, holds, z3.IntVal(1), most))
         if over.copies is not None:
             copies = z3.If(holds, over.copies(over.kind.value(element)), 0)
             self.vocabulary.totals[str(found)] = Total(element, copies)
@@ -528,7 +544,9 @@ class Execution(Loops):
         if not isinstance(over.kind, Kind):
             frame.refuse(ast.unparse(made), made)
         one, best = self.fresh(target.id, over.kind), self.anything(over.kind.sort, is_told=True)
+        branches = len(self.branches)
         for element in (best, one):
+            del self.branches[branches:]  # those for any element cover those for the best
             frame.names = {**outside, target.id: element}
             conditions = [over.holds(element), *(self.truth(part, frame) for part in made.generators[0].ifs)]
             found.append((z3.And(conditions), self.term(self.value(made.elt, frame), made, frame)))
@@ -538,7 +556,7 @@ class Execution(Loops):
         is_best = self._in_order(ast.LtE() if is_least else ast.GtE(), value, other, made, frame)
         none_surpasses = z3.ForAll([one], z3.Implies(is_other, is_best))
         are_none = z3.ForAll([one], z3.Not(is_other))
-        self.demand(z3.Or(z3.And(is_in, none_surpasses), are_none))
+        self.demand_choice(best, over.kind, z3.Or(z3.And(is_in, none_surpasses), are_none))
         if default is None:
             return value  # of nothing, Python knows no least: that is a model error
         return self.choose(are_none, self.value(default, frame), value, made, frame)
@@ -563,6 +581,7 @@ class Execution(Loops):
     def _cases(self, made: ast.GeneratorExp, left: list[ast.comprehension], frame: Frame, is_all: bool) -> Term:
         """Whether the value is true in some case, or in all."""
         if not left:
+            self.branch(made.elt, frame)
             value = self.value(made.elt, frame)
             if is_number(value):
                 raise _OfNumbers

@@ -16,6 +16,7 @@ import z3
 from conclave.base.errors import ModelMistake, Position
 from conclave.every_n.translation import queues
 from conclave.every_n.translation.changes import Access, Keys, Round, Write, value_after
+from conclave.every_n.translation.evidence import Branch, Chosen, Exactly, Summed, Witness
 from conclave.every_n.translation.majorities import most
 from conclave.every_n.translation.places import SELF, Count, Elements, ForEach, Frame, Method, Place
 from conclave.every_n.translation.records import AnyKind, Fields, OneOf, RecordKind, parts_of, place_of_field
@@ -40,6 +41,7 @@ from conclave.every_n.translation.signature import (
 from conclave.every_n.translation.vocabulary import Variable, Vocabulary
 from conclave.language.domains import Domain, Record
 from conclave.language.party import OneParty
+from conclave.smt.solvers import check
 
 _ARITHMETIC: dict[type[ast.operator], Callable[[Any, Any], Any]] = {
     ast.Add: operator.add,
@@ -71,6 +73,7 @@ class Expressions:
         self.looks_only = False
         self.is_over = False  # the step is never possible
         self.running: list[Any] = []
+        self.branches: list[Branch] = []
 
     # Names of their own, and what nobody knows.
 
@@ -93,6 +96,22 @@ class Expressions:
         if not variables:
             return z3.Const(name, sort)
         return z3.Function(name, *(variable.sort() for variable in variables), sort)(*variables)
+
+    def witness(self, value: Term, meaning: Exactly | Summed | Chosen) -> Term:
+        """Note what an open value is in Python."""
+        self.vocabulary.witnesses[value.decl().name()] = Witness(value.children(), meaning)
+        return value
+
+    def demand_choice(self, value: Term, kind: Kind, condition: Term) -> None:
+        """Demand what leaves only one value for an open one, or others that come to the same."""
+        variable = self.vocabulary.variable(f"{value.decl().name().replace('!', ' ')} chosen", kind)
+        self.witness(value, Chosen(variable, z3.substitute(condition, (value, variable))))
+        self.demand(condition)
+
+    def branch(self, node: ast.AST, frame: Frame, *conditions: Term, is_code: bool = True) -> None:
+        """Note that Python gets here."""
+        where = z3.And(self.enabled, *(one.inside for one in self.rounds), self.path, *conditions)
+        self.branches.append(Branch(where, frame.source.position(node), node, is_code))
 
     @contextmanager
     def looking(self) -> Iterator[None]:
@@ -350,6 +369,8 @@ class Expressions:
         found: list[Term] = []
         for k, part in enumerate(node.values):
             with self.where(*(z3.Not(one) if is_or else one for one in found)):  # otherwise Python looks no further
+                if found:
+                    self.branch(part, frame)
                 value = self.value(part, frame)
             if not is_term(value) and not found and (bool(value) is is_or or k == len(node.values) - 1):
                 return value
@@ -384,8 +405,10 @@ class Expressions:
         if truth is not None:
             return self.value(node.body if truth else node.orelse, frame)
         with self.where(condition):
+            self.branch(node.body, frame)
             one = self.value(node.body, frame)
         with self.where(z3.Not(condition)):
+            self.branch(node.orelse, frame)
             other = self.value(node.orelse, frame)
         return self.choose(condition, one, other, node, frame)
 
@@ -446,13 +469,17 @@ class Expressions:
         solver.add(*self.vocabulary.typing(a), z3.Not(z3.And(low <= a, a < high)))
         kinds = ((one, self.vocabulary.kinds.get(one.decl().name())) for one in within(a) if z3.is_const(one))
         solver.add(*(kind.holds(one) for one, kind in kinds if kind is not None))
-        return bool(solver.check() == z3.unsat)
+        return bool(check(solver) == z3.unsat)
 
     def _compare(self, node: ast.Compare, frame: Frame) -> Any:
         values = [self.evaluate(node.left, frame), self.evaluate(node.comparators[0], frame)]
         with self.looking():  # of a < b < c, Python looks at c only if a < b
             values += [self.evaluate(one, frame) for one in node.comparators[1:]]
         found = [self._related(op, a, b, node, frame) for op, (a, b) in zip(node.ops, pairwise(values), strict=True)]
+        for one in found:
+            if is_term(one) and any(z3.is_int_value(part) and abs(part.as_long()) > 2 for part in within(one)):
+                self.branch(node, frame, one, is_code=False)
+                self.branch(node, frame, z3.Not(one), is_code=False)
         return found[0] if len(found) == 1 else z3.And([self.term(one, node, frame) for one in found])
 
     def _related(self, op: ast.cmpop, a: Any, b: Any, node: ast.Compare, frame: Frame) -> Any:
@@ -581,14 +608,14 @@ class Expressions:
                 if told is not None and _are_same(comparison, asked, number):
                     self.vocabulary.has_majorities |= answer is found.is_majority
                     return told
-        return self.anything(z3.BoolSort())
+        return self.witness(self.anything(z3.BoolSort()), Exactly(comparison))
 
 
 def _are_same(one: Term, other: Term, number: Term) -> bool:
     """Whether two comparisons say the same of a number of elements."""
     solver = z3.Solver()
     solver.add(number >= 0, N > 0, one != other)
-    return bool(solver.check() == z3.unsat)
+    return bool(check(solver) == z3.unsat)
 
 
 def is_plain(value: Any) -> bool:

@@ -17,6 +17,7 @@ from conclave.every_n.translation.places import Elements, Frame
 from conclave.every_n.translation.records import Fields, OneOf
 from conclave.every_n.translation.ring import distance
 from conclave.every_n.translation.signature import Kind, Leaf, N, Term, is_term, known, within
+from conclave.smt.solvers import check
 
 EFFORT = 200_000
 """What Z3 may do to see that rounds leave each other alone."""
@@ -126,7 +127,8 @@ class Loops(Expressions):
         last = self.anything(variable.sort(), is_told=True)
         happens = _at(is_made, variable, last)
         none_later = z3.ForAll([variable], z3.Implies(is_made, value <= _at(value, variable, last)))
-        self.demand(z3.Or(z3.And(happens, none_later), z3.ForAll([variable], z3.Not(is_made))))
+        told = z3.Or(z3.And(happens, none_later), z3.ForAll([variable], z3.Not(is_made)))
+        self.demand_choice(last, self.vocabulary.kinds[str(variable)], told)
         return replace(write, condition=happens, value=_at(write.value, variable, last))
 
     # A return out of a loop.
@@ -145,7 +147,8 @@ class Loops(Expressions):
         returned = z3.simplify(z3.Or([condition for condition, _ in made]))
         none_before = z3.ForAll([variable], z3.Implies(z3.And(all_rounds, returned), at(value) <= value))
         goes_on = z3.Implies(all_rounds, z3.And(value <= at(value), z3.Not(returned)))
-        self.demand(z3.Or(z3.And(at(all_rounds), at(returned), none_before), z3.ForAll([variable], goes_on)))
+        told = z3.Or(z3.And(at(all_rounds), at(returned), none_before), z3.ForAll([variable], goes_on))
+        self.demand_choice(last, self.vocabulary.kinds[str(variable)], told)
         for name, writes in self.writes.items():
             self.writes[name] = tuple(
                 _in_one_round(one, variable, returned, at) if one.rounds[:1] == (rounds.this,) else one
@@ -200,7 +203,7 @@ def _are_apart(leaf: Leaf, own: Sequence[Access], rounds: _Rounds, before: Seque
             solver.set("rlimit", EFFORT)
             solver.add(variable != another, write.path, other.path, write.value != there)
             solver.add(*(one == two for one, two in zip(write.keys, other.keys, strict=True)))
-            if solver.check() != z3.unsat:
+            if check(solver) != z3.unsat:
                 return False
     return True
 
@@ -211,7 +214,7 @@ def _in_one_round(write: Write, variable: Term, returned: Term, at: Callable[[An
     solver = z3.SimpleSolver()
     solver.set("rlimit", EFFORT)
     solver.add(write.condition, z3.Not(returned))
-    if solver.check() != z3.unsat:
+    if check(solver) != z3.unsat:
         return write
     keys, condition = tuple(map(at, write.keys)), z3.And(at(this.inside), at(write.condition))
     return replace(write, condition=condition, keys=keys, value=at(write.value), rounds=tuple(inner))

@@ -72,6 +72,8 @@ class Elements:
     may_repeat: bool = False
     copies: Callable[[Any], Term] | None = None
     is_in_order: bool = False
+    weight: Callable[[Any], Term] | None = None
+    most: Term = None
 
     @property
     def is_set(self) -> bool:

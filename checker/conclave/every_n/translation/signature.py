@@ -174,6 +174,11 @@ class Leaf:
             return z3.Const(self.name, self.value.sort).decl()
         return z3.Function(self.name, *sorts, self.value.sort)
 
+    @cached_property
+    def copies(self) -> Any:
+        """For a network: how many messages like one are on their way. Only witnesses speak of this function."""
+        return z3.Function(f"copies of {self.name}", *(key.sort for key in self.keys), z3.IntSort())
+
     def __call__(self, *keys: Term) -> Term:
         return self.function(*keys)
 

@@ -16,6 +16,7 @@ from conclave.base.errors import ConclaveError, ModelMistake, Position
 from conclave.every_n.translation import majorities
 from conclave.every_n.translation.changes import Round, Write, value_after
 from conclave.every_n.translation.declarations import UNTOLD, start_of, vocabulary_of
+from conclave.every_n.translation.evidence import Branch, Exactly
 from conclave.every_n.translation.execution import Execution
 from conclave.every_n.translation.history import History
 from conclave.every_n.translation.places import REMEDY, SELF, ForEach
@@ -39,6 +40,7 @@ from conclave.language.model import Action, Model, Rule
 from conclave.language.network import Order
 from conclave.language.rules import Timing
 from conclave.language.timers import tick
+from conclave.smt.solvers import check
 
 _LANGUAGE = Path(language.__file__).parent
 
@@ -60,6 +62,7 @@ class Step:
     is_first: bool = False
     is_impossible: bool = False
     demands: Sequence[tuple[Term, Position | None]] = ()
+    branches: Sequence[Branch] = ()
 
     def changes(self, formula: Term) -> bool:
         """Whether the step writes anything that a formula speaks of."""
@@ -218,7 +221,7 @@ def step_of(vocabulary: Vocabulary, rule: Rule, leaves: Mapping[str, Leaf]) -> S
         if variable.ends:  # nothing is on its way where there is no link
             execution.demand(variable.has_link(source, target))
         execution.demand(as_term(execution.read(net, keys)))
-        left = execution.anything(z3.BoolSort())  # there may be another one
+        left = execution.witness(execution.anything(z3.BoolSort()), Exactly(net.copies(*keys) > 1))  # another one
         if net.value is COPIES:
             left = net(*keys) + (1 if rule.action is Action.DUPLICATE else -1)
         execution.writes[net.name] = (Write(TRUE, keys, left),)
@@ -238,9 +241,9 @@ def step_of(vocabulary: Vocabulary, rule: Rule, leaves: Mapping[str, Leaf]) -> S
             execution.demand(z3.Not(execution.of_model("is_hung", arguments[rule.actor or 0])))
         if not execution.is_over:
             _perform(execution, rule, arguments)
-    return Step(
-        rule.name, execution.enabled, dict(execution.writes), leaves, arguments, demands=tuple(execution.demands)
-    )
+    step = Step(rule.name, execution.enabled, dict(execution.writes), leaves, arguments)
+    branches = (*execution.branches, Branch(execution.enabled, rule.position, rule.name))
+    return replace(step, demands=tuple(execution.demands), branches=branches)
 
 
 def _receives(execution: Execution, name: str, target: Term) -> Term:
@@ -320,11 +323,11 @@ def _is_naming(vocabulary: Vocabulary, leaf: Leaf) -> bool:
 def _is_possible(vocabulary: Vocabulary, *conditions: Term) -> bool:
     """Whether conditions may all be true, as far as this is seen without what they say of all or some values."""
     solver = z3.SimpleSolver()
-    solver.set("timeout", 1000)
+    solver.set("rlimit", 1_000_000)
     for part in conjuncts(z3.And(conditions)):
         if not has_quantifier(part):
             solver.add(part, *vocabulary.typing(part))
-    return bool(solver.check() != z3.unsat)
+    return bool(check(solver) != z3.unsat)
 
 
 def conjuncts(formula: Term) -> Iterator[Term]:

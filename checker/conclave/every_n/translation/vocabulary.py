@@ -11,6 +11,7 @@ from typing import Any
 import z3
 
 from conclave.base.errors import ModelMistake
+from conclave.every_n.translation.evidence import Witness
 from conclave.every_n.translation.records import AnyKind
 from conclave.every_n.translation.signature import NOBODY, Kind, Leaf, N, Term, within
 from conclave.language.domains import Domain, Fifo
@@ -45,7 +46,7 @@ class Vocabulary:
     timers: types of what runs down by itself. counts: numbers of elements, see ``Count``. totals: see ``Total``.
     histories: what lemmas say of earlier states. counts_messages: whether formulas know how many messages like one are
     on their way. has_ring: whether rules count nodes modulo n. least: the smallest number of nodes. parties: the type
-    of all parties that are no nodes.
+    of all parties that are no nodes. witnesses: by the name of an open value. capacities: of the links of networks.
     """
 
     cls: type[Any]
@@ -60,6 +61,8 @@ class Vocabulary:
     counts: dict[str, Any] = field(default_factory=dict)
     totals: dict[str, Any] = field(default_factory=dict)
     histories: dict[str, Any] = field(default_factory=dict)
+    witnesses: dict[str, Witness] = field(default_factory=dict)
+    capacities: dict[str, Term] = field(default_factory=dict)
     counts_messages: bool = False
     has_ring: bool = False
     has_majorities: bool = False

@@ -15,19 +15,12 @@ from conclave.every_n.invariants.worlds import NONE
 from conclave.every_n.translation.changes import Round, Write, value_after
 from conclave.every_n.translation.signature import Leaf, Term, known
 from conclave.every_n.translation.steps import Step
+from conclave.every_n.validation.findings import Wrong
 from conclave.every_n.validation.formula_code import Coder, Function, speaks_of_unknowns
 from conclave.every_n.validation.instances import Copies, Instance, Key, Table, Undecided
 
 KEYS = 8
 """Of the places where nothing is, before a step and after it, so many are looked at."""
-
-
-class Wrong(Exception):
-    """Formulas say something else than the model. The message says what, and ``position`` where."""
-
-    def __init__(self, problem: str, position: Position | None = None) -> None:
-        super().__init__(f"{problem} ({position.short_file}:{position.line})" if position else problem)
-        self.problem, self.position = problem, position
 
 
 class CodedStep:

@@ -85,15 +85,15 @@ class _Open(Exception):
 
 
 class Instance:
-    """A model with its number of nodes known, which keeps endless numbers themselves."""
+    """A model with its number of nodes known, which keeps endless numbers themselves: those below ``end``."""
 
-    def __init__(self, model: Model, rules: Rules, coder: Coder) -> None:
-        self.model, self.rules, self.coder = model, rules, coder
+    def __init__(self, model: Model, rules: Rules, coder: Coder, end: int = END) -> None:
+        self.model, self.rules, self.coder, self.end = model, rules, coder, end
         self.nodes = int(model.parameters["n"])
-        self.constants: dict[str, Any] = {"n": self.nodes, **{str(one.high): END for one in rules.vocabulary.endless}}
+        self.constants: dict[str, Any] = {"n": self.nodes, **{str(one.high): end for one in rules.vocabulary.endless}}
         parameters = (one.type for rule in model.rules for one in rule.parameters)
         numbers = [one for of in (*model.variables.values(), *parameters) for one in _bounds(of)]
-        self._numbers = range(min([0, *numbers]) - 1, max([self.nodes, END, *numbers]) + 2)
+        self._numbers = range(min([0, *numbers]) - 1, max([self.nodes, end, *numbers]) + 2)
         self._values: list[Collection[Any]] = []
         self._tables: dict[tuple[str, Any], Mapping[str, Table]] = {}
 
@@ -195,7 +195,10 @@ class Instance:
 
     def _number(self, bound: Term) -> int | None:
         """A bound of a type; None where it depends on more than the instance."""
-        known = [(N, z3.IntVal(self.nodes)), *((one.high, z3.IntVal(END)) for one in self.rules.vocabulary.endless)]
+        known = [
+            (N, z3.IntVal(self.nodes)),
+            *((one.high, z3.IntVal(self.end)) for one in self.rules.vocabulary.endless),
+        ]
         found = z3.simplify(z3.substitute(bound, *known))
         return int(found.as_long()) if z3.is_int_value(found) else None
 

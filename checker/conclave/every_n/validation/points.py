@@ -13,7 +13,7 @@ from conclave.base.errors import ModelMistake
 from conclave.every_n.validation.instances import END, Instance, Memory
 from conclave.language import types
 from conclave.language.counters import numbers_in
-from conclave.language.model import Model, State
+from conclave.language.model import State
 from conclave.runs.interpreter import Interpreter
 
 BRANCHES = 6
@@ -48,7 +48,7 @@ def points_of(instance: Instance, most: int) -> list[Point]:
         for rule, one in after[:BRANCHES]:
             taken[rule] += 1
             told = one, instance.remembered(one, memory)
-            if told not in found and is_covered(instance.model, one):
+            if told not in found and is_covered(instance, one):
                 found[told] = None
                 waiting.append(told)
     reached = [Point(state, memory, is_reached=True) for state, memory in found]
@@ -56,10 +56,10 @@ def points_of(instance: Instance, most: int) -> list[Point]:
     return [*reached, *others]
 
 
-def is_covered(model: Model, state: State) -> bool:
+def is_covered(instance: Instance, state: State) -> bool:
     """Whether endless numbers are so low that formulas know them in an instance."""
-    values = zip(model.variables.values(), state, strict=True)
-    return all(number < END for of, value in values for _, number in numbers_in(of, value))
+    values = zip(instance.model.variables.values(), state, strict=True)
+    return all(number < instance.end for of, value in values for _, number in numbers_in(of, value))
 
 
 def _disturbed(instance: Instance, point: Point, random: Random) -> Point:

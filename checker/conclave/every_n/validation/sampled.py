@@ -1,4 +1,4 @@
-"""A proof is told only after the formulas that it is about were compared with the model's own Python, on this model.
+"""The formulas compared with the model's own Python, in sampled states.
 
 In instances with few nodes, every initial state, every step and every property has to be the same both ways: in states
 that runs reach, and in others of the same types. Only what formulas leave open may be as the model has it.
@@ -17,22 +17,23 @@ import z3
 from conclave.base.deadline import keep_going
 from conclave.base.errors import ConclaveError, Disabled, ModelFault, ModelMistake, Position
 from conclave.every_n.invariants.lemmas import Lemma
+from conclave.every_n.translation.evidence import Claim
 from conclave.every_n.translation.signature import Leaf, Term, as_term, within
 from conclave.every_n.translation.steps import Rules
-from conclave.every_n.validation.coded_steps import CodedStep, Wrong
+from conclave.every_n.validation.coded_steps import CodedStep
+from conclave.every_n.validation.compiled_instance import Size
+from conclave.every_n.validation.findings import Wrong
 from conclave.every_n.validation.formula_code import Coder, speaks_of_unknowns
-from conclave.every_n.validation.instances import Held, Instance, Table, Undecided
+from conclave.every_n.validation.instances import END, Held, Instance, Table, Undecided
 from conclave.every_n.validation.points import Point, is_covered, points_of
-from conclave.language.model import Action, Model, Rule
+from conclave.language.model import Action, Model, Rule, State
 from conclave.language.source_places import place_in, position_of
 from conclave.language.steps import Step as Taken
 from conclave.runs.interpreter import Interpreter, StepOutcome
 from conclave.runs.real_numbers import that_counts_on
 
 NODES = 4
-"""Instances have so many nodes at most; of larger ones, with ``MORE``, fewer states are looked at."""
-
-MORE = (5, 7)
+"""Instances have so many nodes at most."""
 
 STATES = 120
 """So many states of each instance are reached."""
@@ -47,7 +48,7 @@ INITIAL = 20
 """So many initial states are compared."""
 
 
-class Validation:
+class SampledValidation:
     """Compares what formulas say of a model with what its own Python does."""
 
     def __init__(self, model: Model, rules: Rules) -> None:
@@ -85,10 +86,9 @@ class Validation:
                             told = lemma.said or str(lemma.formula)
                             raise Wrong(f"a lemma of the proof is violated with n={instance.nodes}: {told}")
 
-    def check_property(self, function: Callable[[Any], bool], goal: Lemma, lemmas: Sequence[Lemma]) -> None:
-        """Raises ``Wrong`` where a property or a lemma is false in a state that is reached, or says something else."""
+    def check_property(self, function: Callable[[Any], bool], goal: Lemma) -> None:
+        """Raises ``Wrong`` where a property is false in a state that is reached, or says something else."""
         said, is_open = self.coder.function(goal.everywhere), speaks_of_unknowns(goal.everywhere)
-        self.check_lemmas(lemmas)
         for instance, points in self.instances():
             interpreter = Interpreter(instance.model)
             for point in points:
@@ -116,12 +116,37 @@ class Validation:
         """Instances, each with some states."""
         if not self._instances:
             least = self._rules.vocabulary.least
-            for n in dict.fromkeys([*range(least, max(least, NODES) + 1), *(n for n in MORE if n > least)]):
+            for n in range(least, max(least, NODES) + 1):
                 with suppress(ConclaveError):  # not every number of nodes may be possible
-                    model = that_counts_on(type(self._model)(**{**self._model.parameters, "n": n}))
-                    instance = Instance(model, self._rules, self.coder)
+                    instance = self._instance(n)
                     self._instances.append((instance, points_of(instance, STATES if n <= NODES else STATES // 5)))
         return self._instances
+
+    def _instance(self, nodes: int, numbers: int = END) -> Instance:
+        model = that_counts_on(type(self._model)(**{**self._model.parameters, "n": nodes}))
+        return Instance(model, self._rules, self.coder, max(numbers, END))
+
+    def check_states(self, size: Size, states: Sequence[State], claims: Sequence[Claim]) -> None:
+        """Raises ``Wrong`` where a step or a predicate differs in one of some states, or in arbitrary others."""
+        instance = self._instance(size.nodes, size.numbers)
+        points = [Point(one, instance.remembered(one), is_reached=False) for one in states]
+        for point in points:
+            _Comparison(instance, self._steps).run([point], most=None)
+        others = points_of(instance, STATES // 5) if size.nodes > NODES else []
+        _Comparison(instance, self._steps).run(others)
+        self._check_beginning(instance)
+        for claim in claims:
+            self._check_claim(instance, claim, [*points, *others])
+
+    def _check_claim(self, instance: Instance, claim: Claim, points: Sequence[Point]) -> None:
+        said, interpreter = self.coder.function(claim.formula), Interpreter(instance.model)
+        for point in points:
+            keep_going()
+            with suppress(ModelFault, Undecided):
+                holds = self._holds(interpreter, lambda model: claim.function(model, *claim.arguments), point)
+                if holds is (not claim.value) and instance.is_true(said, instance.tables(point.state, point.memory)):
+                    problem = f"{claim.function.__name__} is {holds} in a state where its formula is {claim.value}"
+                    raise Wrong(problem, position_of(claim.function))
 
     def _check_beginning(self, instance: Instance) -> None:
         """That initial states are such for the formulas, too."""
@@ -159,10 +184,12 @@ class _Comparison:
         self._instance, self._steps = instance, steps
         self._interpreter = Interpreter(instance.model)
         self._rules = {rule.name: rule for rule in instance.model.rules}
+        self._most: int | None = COMPARED
         self._done: dict[tuple[str, bool], int] = {}
 
-    def run(self, points: Sequence[Point]) -> None:
-        """Raises ``Wrong`` where they differ."""
+    def run(self, points: Sequence[Point], most: int | None = COMPARED) -> None:
+        """Raises ``Wrong`` where they differ. most: see ``COMPARED``; None: all steps."""
+        self._most = most
         for point in Random(0).sample(points, len(points)):  # the first states of runs are much alike
             tables = self._instance.tables(point.state, point.memory)
             for one in self._interpreter.steps(point.state):
@@ -173,11 +200,11 @@ class _Comparison:
                 outcome = self._interpreter.perform(point.state, one)
                 if outcome is None:
                     self._check_impossible(rule, one, point, tables)
-                elif outcome.state is not None and is_covered(self._instance.model, outcome.state):
+                elif outcome.state is not None and is_covered(self._instance, outcome.state):
                     self._check_possible(rule, outcome, point, tables)
 
     def _is_enough(self, rule: Rule, is_possible: bool) -> bool:
-        return self._done.get((rule.name, is_possible), 0) >= COMPARED
+        return self._most is not None and self._done.get((rule.name, is_possible), 0) >= self._most
 
     def _check_possible(self, rule: Rule, outcome: StepOutcome, point: Point, tables: Sequence[Table]) -> None:
         coded, instance = self._steps.get(rule.name), self._instance

@@ -1,0 +1,217 @@
+"""A model compiled for one number of nodes, and questions to Z3 about all of its well-typed states."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+from functools import cached_property
+from itertools import product
+from math import prod
+from typing import Any
+
+import z3
+
+from conclave.compiler.compile import compile_model
+from conclave.compiler.expr import Expr, Kind, Terms, cells_in
+from conclave.compiler.rebuild import rebuilt
+from conclave.compiler.symbolic_values import bool_leaves
+from conclave.compiler.system import TransitionSystem
+from conclave.every_n.translation.steps import Rules
+from conclave.every_n.validation.findings import NoAnswer
+from conclave.language.model import InitialKind, InitialValues, Model
+from conclave.language.types import FifoLeaf, MapType, ScalarLeaf, Type
+from conclave.smt.numbers import Number, Term, width_of
+from conclave.smt.solvers import check
+from conclave.smt.state_conditions import initial_conditions, typed
+from conclave.smt.translate import Translator
+from conclave.smt.variables import state_vector
+
+LARGEST = 2_000_000
+"""An instance is compiled only if its steps times its cells are not more."""
+
+
+@dataclass(frozen=True, order=True)
+class Size:
+    """An instance has so many ``nodes``, and its unbounded counters have so many ``numbers``."""
+
+    nodes: int
+    numbers: int = 4
+
+
+@dataclass
+class Budget:
+    """What Z3 may still do for some questions, in its own units: about three million take a second."""
+
+    left: int
+
+    def ask(self, solver: Any) -> Any:
+        """The answer of a solver: unknown if nothing is left."""
+        if self.left <= 0:
+            return z3.unknown
+        solver.set("rlimit", self.left)
+        before = _spent(solver)
+        answer = check(solver)
+        self.left -= (_spent(solver) - before) % 2**32
+        return answer
+
+
+def _spent(solver: Any) -> int:
+    statistics = solver.statistics()
+    return int(statistics.get_key_value("rlimit count")) if "rlimit count" in statistics.keys() else 0  # noqa: SIM118
+
+
+class CompiledInstance:
+    """cells: the state, as expressions. Raises ``NoAnswer`` if the model is too large, and as the compiler does."""
+
+    def __init__(self, model: Model, rules: Rules, size: Size) -> None:
+        self.model, self.rules, self.size = model, rules, size
+        if _steps(model) * sum(of.width for of in model.variables.values()) > LARGEST:
+            raise NoAnswer
+        self.system = _for_any_state(model, {leaf.variable for leaf in rules.leaves.values()})
+        self.terms = Terms()
+        self._state = state_vector(self.system)
+        self._values = dict(self._state.values)
+        self._translator = Translator(self._values)
+        self._typing: dict[int, Term] = {}
+        self._count = len(self.system.cells)
+        self.cells = [self._cell(cell.number) for cell in self.system.cells]
+        self._by_number = dict(enumerate(self.cells))
+        self._own: dict[Expr, Expr] = {}
+        for of, numbers in self.system.places.values():
+            while isinstance(of, MapType):
+                of = of.of
+            for start in range(0, len(numbers), of.width):
+                self._note_type(of, [self.cells[one] for one in numbers[start : start + of.width]])
+
+    def _note_type(self, of: Type, leaves: Sequence[Expr]) -> None:
+        """A question gets the typing of those cells alone that it speaks of: all others may hold their first values."""
+        if conditions := typed(of, self._translator.values(leaves)):
+            self._typing |= dict.fromkeys(cells_in(leaves), z3.And(conditions))
+
+    def own(self, expr: Expr) -> Expr:
+        """An expression of the transition system, over ``cells``."""
+        return rebuilt(self.terms, expr, self._by_number, self._own)
+
+    def _cell(self, number: int) -> Expr:
+        cell, terms = self.system.cells[number], self.terms
+        if number in self.system.constants:
+            return self.literal(cell.leaf, self.system.constants[number], cell.is_bool)
+        if isinstance(cell.leaf, FifoLeaf):
+            return terms.fifo_cell(number, cell.leaf.bits, cell.leaf.capacity)
+        return terms.cell(number, cell.leaf.low, cell.leaf.high, cell.kind)
+
+    def literal(self, leaf: ScalarLeaf | FifoLeaf, value: Any, is_bool: bool) -> Expr:
+        """A known value of a cell."""
+        if isinstance(leaf, ScalarLeaf):
+            return self.terms.bool(bool(value)) if is_bool else self.terms.int(value)
+        queue = self.terms.fifo_empty(leaf.bits, leaf.capacity)
+        for packed in value:
+            queue = self.terms.push(queue, self.terms.int(packed))
+        return queue
+
+    # Further unknowns.
+
+    def some_truth(self) -> Expr:
+        """Any truth value."""
+        self._count += 1
+        self._values[self._count - 1] = z3.Bool(f"unknown {self._count}")
+        return self.terms.cell(self._count - 1, 0, 1, Kind.BOOL)
+
+    def some_number(self, low: int, high: int) -> Expr:
+        """Any number from ``low`` to ``high``."""
+        if high <= low:
+            return self.terms.int(low)
+        self._count += 1
+        term = z3.BitVec(f"unknown {self._count}", width_of(low, high))
+        self._values[self._count - 1] = Number(term, low, high)
+        if (high - low + 1) & (high - low):
+            self._typing[self._count - 1] = z3.ULE(term, high - low)
+        return self.terms.cell(self._count - 1, low, high, Kind.INT)
+
+    def some(self, of: Type) -> list[Expr]:
+        """The leaves of any value of a type."""
+        leaves = [
+            self.some_truth() if is_bool else self.some_number(leaf.low, leaf.high)
+            for leaf, is_bool in zip(of.scalar_leaves, bool_leaves(of), strict=True)
+        ]
+        if not of.is_scalar:
+            self._note_type(of, leaves)
+        return leaves
+
+    # Questions.
+
+    @cached_property
+    def is_initial(self) -> Expr:
+        """That each variable has one of the values that it may start with."""
+        found = self.some_truth()
+        self._values[found.data] = z3.And(initial_conditions(self._state))
+        return found
+
+    def example(self, condition: Expr, budget: Budget) -> Sequence[Any] | None:
+        """The values of all cells and unknowns in a well-typed state that meets a condition; None if there is none.
+
+        Raises ``NoAnswer``.
+        """
+        wanted = self.terms.and_(self._links_exist, condition)
+        if wanted is self.terms.false:
+            return None
+        typing = {id(one): one for cell in sorted(cells_in([wanted])) if (one := self._typing.get(cell)) is not None}
+        solver = z3.SolverFor("QF_BV")
+        solver.add(*typing.values(), self._translator.truth(wanted))
+        answer = budget.ask(solver)
+        if answer == z3.unknown:
+            raise NoAnswer
+        return None if answer == z3.unsat else _Example(self._state.read(model := solver.model()), self._values, model)
+
+    @cached_property
+    def _links_exist(self) -> Expr:
+        """That nothing is on its way where there is no link."""
+        terms, empty = self.terms, []
+        for name, links in self.model.networks.items():
+            cells, width = self.system.places[name][1], links.link.width
+            for k, ends in enumerate(product(links.node, repeat=2)):
+                for cell in () if links.has(*ends) else cells[k * width : (k + 1) * width]:
+                    held = self.cells[cell]
+                    empty.append(terms.not_(terms.truth(terms.length(held) if held.kind is Kind.FIFO else held)))
+        return terms.and_(*empty)
+
+
+class _Example(Sequence[Any]):
+    """The cells of a state, and after them further unknowns, which are read when they are asked for."""
+
+    def __init__(self, state: Sequence[Any], values: dict[int, Any], model: Any) -> None:
+        self._state, self._values, self._model = state, values, model
+
+    def __len__(self) -> int:
+        return len(self._state)
+
+    def __getitem__(self, number: Any) -> Any:
+        if number < len(self._state):
+            return self._state[number]
+        if number not in self._values:
+            raise IndexError(number)
+        value = self._values[number]
+        term: Term = self._model.eval(value.term if isinstance(value, Number) else value, model_completion=True)
+        return value.low + term.as_long() if isinstance(value, Number) else z3.is_true(term)
+
+    def __iter__(self) -> Any:
+        return iter(self._state)
+
+
+def _for_any_state(model: Model, changing: set[str]) -> TransitionSystem:
+    """The transition system, in which some variables are no constants even if no run of this instance changes them."""
+    declared = dict(model.initial_values)
+    free = {name: InitialValues(InitialKind.ANYTHING, of) for name, of in model.variables.items() if name in changing}
+    model.initial_values.update(free)
+    try:
+        return compile_model(model, [])
+    finally:
+        model.initial_values.update(declared)
+
+
+def _steps(model: Model) -> int:
+    """About how many instances the rules have."""
+    links = {name: one.node.size**2 for name, one in model.networks.items()}
+    return sum(
+        links.get(rule.network or "", 1) * prod(one.type.size for one in rule.parameters) for rule in model.rules
+    )
