@@ -8,6 +8,7 @@ import json
 import zlib
 from typing import Any
 
+from conclave.reports.private_paths import without_absolute_paths
 from conclave.runs.words import printable
 
 
@@ -58,7 +59,7 @@ def element(name: str, /, *children: object, **attributes: object) -> Markup:
 
 def packed(markup: Markup) -> Markup:
     """Markup that a page unpacks when it is to be seen: it takes a tenth of the room."""
-    text = base64.b64encode(zlib.compress(markup.encode(), 9)).decode()
+    text = base64.b64encode(zlib.compress(without_absolute_paths(markup).encode(), 9)).decode()
     return element("script", Markup(text), type="text/plain", class_="packed")
 
 

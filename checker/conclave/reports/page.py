@@ -8,6 +8,7 @@ from collections.abc import Sequence
 
 from conclave.language.warnings import ModelWarning
 from conclave.reports.markup import NOTHING, Markup, element, join
+from conclave.reports.private_paths import without_absolute_paths
 from conclave.reports.resources import resource
 from conclave.runs.verdict import grouped
 from conclave.runs.words import place_words
@@ -31,7 +32,9 @@ def page(
     this one holds and opens in a frame.
     The page forbids its own browser whatever it does not need: a script runs only if it is one of these, by its hash.
     """
-    scripts = [one for one in (before, script) if one]
+    title, body = without_absolute_paths(title), Markup(without_absolute_paths(body))
+    scripts = [without_absolute_paths(one) for one in (before, script) if one]
+    framed = [without_absolute_paths(one) for one in framed]
     allowed = " ".join(
         f"'sha256-{base64.b64encode(hashlib.sha256(one.encode()).digest()).decode()}'" for one in [*scripts, *framed]
     )
