@@ -6,8 +6,10 @@ Each is confirmed anew before it is shown.
 from __future__ import annotations
 
 from collections.abc import Callable, Collection
+from contextlib import suppress
 from dataclasses import replace
 
+from conclave.base.deadline import Deadline, GaveUp, keep_going, until
 from conclave.base.errors import ConclaveError
 from conclave.checking.temporal_verdicts import refutation
 from conclave.counterexamples.confirm import confirm_lasso
@@ -25,11 +27,15 @@ from conclave.runs.replay import ReplayError
 from conclave.runs.trace import Trace
 from conclave.runs.verdict import Outcome, Run, Verdict
 
+_MOMENT = 0.5
+"""Seconds for retelling when the time is up, or after Ctrl-C."""
 
-def retold(run: Run, explain: Collection[str] | None = None) -> Run:
+
+def retold(run: Run, explain: Collection[str] | None = None, deadline: Deadline | None = None) -> Run:
     """The run with its counterexamples retold.
 
     explain: the properties whose counterexamples get a reason why they could happen, which takes longest; None: all.
+    deadline: that of the command; after it, or after Ctrl-C, counterexamples stay as they are.
     """
     if all(verdict.trace is None for verdict in run.verdicts):
         return run
@@ -48,9 +54,20 @@ def retold(run: Run, explain: Collection[str] | None = None) -> Run:
 
     asked = states | {name: claim for name, (_, claim) in temporal.items()}
     asked = {name: one for name, one in asked.items() if explain is None or name in explain}
-    told = (_as_it_is(again(verdict)) for verdict in run.verdicts)
+    left = 0.0 if run.interrupted else None if deadline is None else deadline.left
+    limit = Deadline(None if left is None else left + _MOMENT)
+
+    def in_time(change: Callable[[Verdict], Verdict], verdict: Verdict) -> Verdict:
+        if deadline is None:
+            return change(verdict)
+        with suppress(GaveUp), until(limit):
+            return change(verdict)
+        return verdict
+
     known: dict[State, list[StepOutcome]] = {}
-    return replace(run, verdicts=tuple(_explained(one, asked.get(one.property), run.model, known) for one in told))
+    told = [_as_it_is(in_time(again, verdict)) for verdict in run.verdicts]
+    told = [in_time(lambda one: _explained(one, asked.get(one.property), run.model, known), one) for one in told]
+    return replace(run, verdicts=tuple(told), interrupted=run.interrupted or limit.is_interrupted)
 
 
 def _as_it_is(verdict: Verdict) -> Verdict:
@@ -63,6 +80,7 @@ def _explained(
     """The verdict with the reason why its run could come to what it shows."""
     if verdict.trace is None or verdict.outcome is not Outcome.VIOLATED or asked is None:
         return verdict
+    keep_going()
     why, trace = explained(verdict.trace, asked, model, known)
     return replace(verdict, why=why, trace=trace)
 
@@ -84,6 +102,7 @@ def _of_temporal(verdict: Verdict, trace: Trace, one: TemporalProperty, claim: F
 
 def _of_states(one: Property) -> Callable[[Trace], bool]:
     def refutes(trace: Trace) -> bool:
+        keep_going()
         try:
             return not holds_at_end(one, trace)
         except ConclaveError:
@@ -94,6 +113,7 @@ def _of_states(one: Property) -> Callable[[Trace], bool]:
 
 def _of_runs(claim: Formula) -> Callable[[Trace], bool]:
     def refutes(trace: Trace) -> bool:
+        keep_going()
         try:
             confirm_lasso(trace, claim)
         except ReplayError:

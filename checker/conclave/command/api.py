@@ -81,7 +81,7 @@ def check(
         threads,
         options or {},
     )
-    run = retold(with_needed_sizes(request, ask(request, AUTO if engine is _ANY_ENGINE else engine)))
+    run = retold(with_needed_sizes(request, ask(request, AUTO if engine is _ANY_ENGINE else engine)), None, deadline)
     issue(run.warnings)
     return run
 

@@ -131,7 +131,7 @@ def run(chosen: argparse.Namespace) -> int:
 
         needs_all = chosen.all or chosen.json or any(getattr(chosen, output.name, None) for output in outputs())
         shown = [verdict.property for verdict in counterexamples(result, False, live.told)[1]]
-        result = retold(result, None if needs_all else shown)
+        result = retold(result, None if needs_all else shown, deadline)
     Last(chosen.last).tell_changes({result.title: findings_of(result)})
     try:
         write_run(chosen, result)

@@ -7,6 +7,7 @@ from dataclasses import dataclass
 
 import numpy as np
 
+from conclave.base.deadline import keep_going
 from conclave.counterexamples.confirm import Observer
 from conclave.counterexamples.dead_end import goal_of, is_true
 from conclave.language.formula import Eventually, Formula, Implies, Not, Or, atoms_of, is_propositional, steps_of
@@ -51,6 +52,7 @@ class Continuations:
 
     def outcomes(self, state: State) -> list[StepOutcome]:
         """Every enabled step that is no fault."""
+        keep_going()
         self._seen.add(state)
         if len(self._seen) > self._most:
             raise ReplayError("the run can go on in too many ways")

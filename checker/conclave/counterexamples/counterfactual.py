@@ -11,6 +11,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 
+from conclave.base.deadline import keep_going
 from conclave.base.errors import ConclaveError
 from conclave.counterexamples.causes import Cell, value_at, with_values
 from conclave.counterexamples.continuations import Continuations, Moment
@@ -142,6 +143,7 @@ class Counterfactual:
         state = self.trace.initial if change.initial is None else change.initial
         moments = [Moment(state)]
         for step in self.trace:
+            keep_going()
             if step.number in change.first:
                 taken = self._delivery(state, change.first[step.number])
                 if taken is not None:

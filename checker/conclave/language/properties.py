@@ -18,6 +18,7 @@ from typing import Any, TypeVar, overload
 
 from conclave.base.errors import ConclaveError, ModelMistake
 from conclave.language.formula import Formula, Method, formula, is_branching
+from conclave.language.formula_depth import not_too_deep
 from conclave.language.marks import TEMPORAL, mark_of, put_mark
 from conclave.language.model import Model, Rule, position_of
 from conclave.language.rules import RuleKind
@@ -237,7 +238,7 @@ class TemporalProperty:
         try:
             with redirect_stdout(sys.stderr), model.in_no_state(), _methods_in_formulas(model):
                 made = function(model)
-            return made if isinstance(made, LeftOut) else formula(made)
+            return made if isinstance(made, LeftOut) else not_too_deep(formula(made))
         except ModelMistake:
             raise
         except ConclaveError as problem:

@@ -19,6 +19,8 @@ def read_toml(path: Path) -> dict[str, Any]:
         raise UsageError(f"{path} is not text in UTF-8: save it as such") from None
     except tomllib.TOMLDecodeError as problem:
         raise UsageError(f"{path}: {problem}") from None
+    except RecursionError:
+        raise UsageError(f"{path}: arrays or tables are nested hundreds of levels deep; nest them less") from None
 
 
 def text(value: Any, key: str, place: str) -> str:
