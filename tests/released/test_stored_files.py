@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import json
 import os
+import re
 import shutil
 import subprocess
 import sys
@@ -35,10 +36,13 @@ def test_a_copy_of_a_shipped_model_finds_what_it_imports(kept: Path) -> None:
     exec((kept / "imports.txt").read_text(), {})
 
 
-def test_a_suite_is_as_expected_and_recording_changes_nothing(kept: Path) -> None:
-    before = (kept / "greeting.toml").read_bytes()
+def test_a_suite_is_as_expected_and_recording_only_adds_the_properties(
+    kept: Path, capsys: pytest.CaptureFixture[str]
+) -> None:
+    before = (kept / "greeting.toml").read_text()
     assert main(["check", "greeting.toml", "--record"]) == EXPECTED
-    assert (kept / "greeting.toml").read_bytes() == before
+    assert "\nall as expected\n" in capsys.readouterr().out
+    assert re.sub(r"(?m)^properties = .*\n", "", (kept / "greeting.toml").read_text()) == before
 
 
 def test_the_tests_of_a_new_project_pass(kept: Path) -> None:

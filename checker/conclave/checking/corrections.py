@@ -19,6 +19,12 @@ class Correction:
     after: str
     what: str
 
+    def __str__(self) -> str:
+        return (
+            f"the shipped model {self.model} was corrected after release {self.after}: {self.what}. "
+            "A suite that was recorded before that has to be recorded again."
+        )
+
 
 CORRECTIONS = (
     Correction(

@@ -92,7 +92,7 @@ def run(chosen: argparse.Namespace) -> int:
         seconds=parse_duration(chosen.budget, "--budget") * processes / len(configurations),
         cluster=chosen.cluster,
     )
-    table = None if chosen.json else Table(configurations)
+    table = None if chosen.json else Table(configurations, chosen.record)
     if table is not None and not chosen.suites:
         print(_about_shipped(len(configurations)))
     counter = Counter(len(configurations))
@@ -115,7 +115,7 @@ def run(chosen: argparse.Namespace) -> int:
         if table is not None:
             show_comparisons(sides)
             show_engines(found)
-            table.end(found, left_out, time.perf_counter() - started, chosen.record)
+            table.end(found, left_out, time.perf_counter() - started)
         else:
             json.dump([*map(_as_dict, found), *map(comparison_as_dict, sides)], sys.stdout, indent=2)
             print()
@@ -228,7 +228,7 @@ def _as_dict(checked: Any) -> dict[str, Any]:
 def _record(found: Sequence[Any], quiet: bool) -> bool:
     """Write what was found into the suites, after showing it; whether all of it could be."""
     from conclave.base.errors import UsageError
-    from conclave.checking.suites.record import changes, record, unexplained, unfinished
+    from conclave.checking.suites.record import changes, is_recorded, record, unexplained, unfinished
 
     left = unfinished(found)
     if not quiet:
@@ -239,7 +239,7 @@ def _record(found: Sequence[Any], quiet: bool) -> bool:
         record(found)
     except OSError as problem:
         raise UsageError(f"what was found cannot be recorded: {problem}") from None
-    return not left
+    return all(map(is_recorded, found))
 
 
 def _list(title: str, lines: Sequence[str]) -> None:

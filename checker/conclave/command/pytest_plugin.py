@@ -8,7 +8,6 @@ there is a suite.
 from __future__ import annotations
 
 import os
-import re
 from collections.abc import Iterator
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
@@ -27,12 +26,16 @@ def pytest_addoption(parser: pytest.Parser) -> None:
     parser.getgroup("conclave").addoption(LARGE, action="store_true", help="check large configurations of suites, too")
 
 
-def pytest_collect_file(file_path: Path, parent: pytest.Collector) -> pytest.Collector | None:
+def _collect_file(file_path: Path, parent: pytest.Collector) -> pytest.Collector | None:
     """Take a suite that somebody named; other TOML files are left to others."""
     if file_path.suffix != ".toml" or not parent.session.isinitpath(file_path) or not _means_a_suite(file_path):
         return None
     collector: pytest.Collector = SuiteFile.from_parent(parent, path=file_path)
     return collector
+
+
+if hasattr(pytest, "version_tuple"):  # before 7, pytest refuses this hook, and with it every test of every project
+    pytest_collect_file = _collect_file
 
 
 def _means_a_suite(path: Path) -> bool:
@@ -58,11 +61,10 @@ class SuiteFile(pytest.File):
             suite = read_suite(self.path)
         except UsageError as mistake:
             raise self.CollectError(str(mistake)) from None
-        lines = self.path.read_text("utf-8-sig").splitlines()
-        starts = [k for k, line in enumerate(lines) if re.match(r"\s*\[\[\s*configuration\s*\]\]", line)]
         for one in suite.configurations:
-            line = starts[one.index] if len(starts) == len(suite.configurations) else 0
-            yield ConfigurationTest.from_parent(self, name=one.name.replace("::", ":"), configuration=one, line=line)
+            yield ConfigurationTest.from_parent(
+                self, name=one.name.replace("::", ":"), configuration=one, line=one.line - 1
+            )
 
 
 class Unexpected(AssertionError):

@@ -5,7 +5,7 @@ from __future__ import annotations
 import shlex
 from collections.abc import Sequence
 from pathlib import Path
-from textwrap import indent
+from textwrap import fill, indent
 from typing import Any
 
 from conclave.checking.suites.compare import A_REASON, Checked
@@ -20,9 +20,10 @@ _SIGNS = {"less": "<", "equal": "=", "more": ">", "unknown": "?"}
 
 
 class Table:
-    """Prints rows as they come, under a heading for each suite."""
+    """Prints rows as they come, under a heading for each suite. records: whether what is found is recorded."""
 
-    def __init__(self, configurations: Sequence[Configuration]) -> None:
+    def __init__(self, configurations: Sequence[Configuration], records: bool = False) -> None:
+        self._records = records
         self._width = max(len(one.name) for one in configurations)
         self._suite: Path | None = None
         self._warned: set[ModelWarning] = set()
@@ -34,8 +35,10 @@ class Table:
             self._suite = one.suite
             print(f"\n{one.suite.stem}")
         sign = paint("ok  ", Outcome.HOLDS) if checked.as_expected else paint("FAIL", Outcome.VIOLATED)
+        is_new = not checked.as_expected and not self._fails(checked)
+        sign = paint("new ", Outcome.UNKNOWN) if is_new else sign
         print(f"  {sign} {one.name:<{self._width}}  {_found(checked)}", flush=True)
-        for difference in checked.differences:
+        for difference in () if is_new else checked.differences:  # what is recorded is listed at the end
             print(f"       {paint('differs', Outcome.VIOLATED)}: {difference}")
         for warning in checked.warnings:
             again = ModelWarning(warning.kind, "as above", "", warning.position)
@@ -44,9 +47,16 @@ class Table:
         if checked.mistake:
             print(indent(checked.mistake, " " * 7))
 
-    def end(self, found: Sequence[Checked], left_out: int, seconds: float, is_recorded: bool = False) -> None:
-        """Print what it came to, and what to do about it. is_recorded: whether it is written into the suites anyway."""
-        different = [one for one in found if not one.as_expected]
+    def _fails(self, checked: Checked) -> bool:
+        if self._records:
+            from conclave.checking.suites.record import is_recorded
+
+            return not is_recorded(checked)
+        return not checked.as_expected
+
+    def end(self, found: Sequence[Checked], left_out: int, seconds: float) -> None:
+        """Print what it came to, and what to do about it."""
+        different = list(filter(self._fails, found))
         states = sum(one.run.figures.states for one in found if one.run is not None and one.run.figures)
         verdicts = [verdict for one in found if one.run is not None for verdict in one.run.verdicts]
         refuted = sum(verdict.outcome is Outcome.VIOLATED for verdict in verdicts)
@@ -72,9 +82,11 @@ class Table:
                     print(f"      conclave run {one.run.title}")
             complete = {one.configuration.suite for one in different if _can_be_recorded(one)}
             own = [shlex.quote(str(suite)) for suite in sorted(complete - {*suite_files()})]
-            if own and not is_recorded:
+            for correction in dict.fromkeys(each for one in different for each in one.corrections):
+                print(fill(f"note: {correction}", 120, subsequent_indent="  "))
+            if own and not self._records:
                 print(f"If the new results are right, record them: conclave check {' '.join(own)} --record")
-        else:
+        elif all(one.as_expected for one in found):
             print(paint("all as expected", Outcome.HOLDS))
 
 

@@ -9,7 +9,7 @@ from collections.abc import Sequence
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-from conclave.base.errors import UsageError
+from conclave.base.errors import Position, UsageError
 from conclave.reports.output import Output, outputs
 from conclave.runs.verdict import Run
 
@@ -87,6 +87,8 @@ def row_of(checked: Checked) -> SuiteRow:
         tuple((difference.what, str(difference)) for difference in checked.differences),
         checked.mistake,
         configuration.because,
+        checked.position,
+        Position(str(configuration.suite), configuration.line, 1),
     )
 
 

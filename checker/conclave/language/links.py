@@ -12,6 +12,17 @@ from conclave.language.network import FIFO, Network
 from conclave.language.params import Param
 
 
+class NoEffect(UsageError):
+    """A parameter is given that the model would not notice."""
+
+    def __init__(self, parameter: str, message: str) -> None:
+        super().__init__(parameter, message)
+        self.parameter = parameter
+
+    def __str__(self) -> str:
+        return str(self.args[1])
+
+
 class UnreliableLinks(Model):
     """Parameters for links that lose, duplicate and reorder messages.
 
@@ -37,9 +48,10 @@ class UnreliableLinks(Model):
             if not takes_notice(self, name, harmless):
                 owner = type(self).__name__
                 why = f"its network is not told: write Network(..., {name}={_mix_in(type(self))}.{name})"
-                raise UsageError(
+                raise NoEffect(
+                    name,
                     f"{name}={parameter.show(self.parameters[name])} has no effect on {owner}: "
-                    + (why if self.networks else "it has no network")
+                    + (why if self.networks else "it has no network"),
                 )
 
 

@@ -29,6 +29,10 @@ class SuiteRow:
     differences: tuple[tuple[str, str], ...] = ()
     mistake: str = ""
     because: Mapping[str, str] = field(default_factory=dict)
+    mistake_at: Position | None = None
+    """Where the mistake is, if it is one in the model."""
+    position: Position | None = None
+    """Where the configuration stands in its suite."""
 
     @property
     def title(self) -> str:

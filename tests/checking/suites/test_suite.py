@@ -157,8 +157,10 @@ def test_finding_suites(tmp_path: Path) -> None:
 def test_recording_keeps_comments_and_order(tmp_path: Path) -> None:
     path = write(tmp_path, CHANG_ROBERTS.replace("states = 150", "states = 1").replace("depth = 6\n", ""))
     checked = check(path)
+    properties = "agreement, no dead end, no stuck state, termination, uniqueness, validity"
     assert sorted(changes(checked)) == [
         "suite.toml: every order: depth: nothing -> 6",
+        f"suite.toml: every order: properties: nothing -> {properties}",
         "suite.toml: every order: states: 1 -> 150",
     ]
     record(checked)
@@ -333,7 +335,7 @@ validity = "a remark"
     path = write(tmp_path, CHANG_ROBERTS.replace("n = 3 }", "n = 3, losses = 1 }") + tables)
     record(check(path))
     text = path.read_text()
-    assert "uniqueness" not in text and "never" not in text
+    assert "uniqueness =" not in text and "never" not in text
     assert 'validity = "a remark"\n' in text and text.endswith("\n\n# At the end.\n")
 
 
@@ -341,7 +343,9 @@ def test_recording_keeps_the_ends_of_lines(tmp_path: Path) -> None:
     path = write(tmp_path, "")
     path.write_bytes(CHANG_ROBERTS.replace("depth = 6\n", "").replace("\n", "\r\n").encode())
     record(check(path))
-    assert path.read_bytes().count(b"\n") == path.read_bytes().count(b"\r\n") == CHANG_ROBERTS.count("\n")
+    assert (
+        path.read_bytes().count(b"\n") == path.read_bytes().count(b"\r\n") == CHANG_ROBERTS.count("\n") + 1
+    )  # properties
 
 
 def test_a_suite_that_has_changed_meanwhile_is_left_alone(tmp_path: Path) -> None:

@@ -40,7 +40,7 @@ def test_an_empty_reason_fails_unless_it_is_expected(tmp_path: Path) -> None:
     text = f'model = "{RUNS}:Empty"\n[[configuration]]\nname = "empty"\nexpect = {{ halved = "model error" }}\n'
     (checked,) = check(write(tmp_path, text))
     assert [line.split(":")[0] for line in differences(checked)] == ["answered", "fills"]
-    assert "found that it does not: it never goes on from where it is full" in differences(checked)[1]
+    assert "found that it holds only vacuously: it never goes on from where it is full" in differences(checked)[1]
     (checked,) = check(write(tmp_path, text + 'vacuous = ["answered", "fills"]\n'))
     assert checked.as_expected
     (checked,) = check(write(tmp_path, text + 'vacuous = ["answered", "fills", "stays_full"]\n'))

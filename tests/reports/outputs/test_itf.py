@@ -5,7 +5,10 @@ from __future__ import annotations
 import json
 from enum import Enum
 
+import itf_py
 import pytest
+from hypothesis import given, settings
+from hypothesis import strategies as st
 
 from conclave import UNLIMITED
 from conclave.language.ever_sent import SaidType
@@ -39,8 +42,8 @@ NUMBER = IntType(0, 3)
         (BoolType(), True, True),
         (NUMBER, 2, {"#bigint": "2"}),
         (EnumType(Color), Color.RED, "RED"),
-        (OptionalType(NUMBER), None, {"tag": "None", "value": {"#tup": []}}),
-        (OptionalType(NUMBER), 0, {"tag": "Some", "value": {"#bigint": "0"}}),
+        (OptionalType(NUMBER), None, {"tag": "None", "value": {"#tup": []}, "is_some": False}),
+        (OptionalType(NUMBER), 0, {"tag": "Some", "value": {"#bigint": "0"}, "is_some": True}),
         (RecordType((("a", NUMBER), ("b", BoolType()))), (1, False), {"a": {"#bigint": "1"}, "b": False}),
         (MapType(BoolType(), NUMBER), (3, 0), {"#map": [[False, {"#bigint": "3"}], [True, {"#bigint": "0"}]]}),
         (SetType(NUMBER), frozenset({3, 1}), {"#set": [{"#bigint": "1"}, {"#bigint": "3"}]}),
@@ -63,8 +66,39 @@ def test_a_trace() -> None:
         assert state["#meta"]["index"] == k
         assert set(state) == {"#meta", *told["vars"]}
     leader = told["states"][-1]["leader"]["#map"]
-    assert leader[1] == [{"#bigint": "1"}, {"tag": "Some", "value": {"#bigint": "1"}}]
-    assert leader[2] == [{"#bigint": "2"}, {"tag": "None", "value": {"#tup": []}}]
+    assert leader[1] == [{"#bigint": "1"}, {"tag": "Some", "value": {"#bigint": "1"}, "is_some": True}]
+    assert leader[2] == [{"#bigint": "2"}, {"tag": "None", "value": {"#tup": []}, "is_some": False}]
+
+
+def compound(inner: st.SearchStrategy[tuple[Type, Plain, object]]) -> st.SearchStrategy[tuple[Type, Plain, object]]:
+    """A type, a value, and what a reader should make of it; records as tuples."""
+    plain = inner.filter(lambda one: not isinstance(one[0], OptionalType))
+    return st.one_of(
+        plain.map(lambda a: (OptionalType(a[0]), a[1], ("Some", a[2], True))),
+        plain.map(lambda a: (OptionalType(a[0]), None, ("None", (), False))),
+        inner.map(lambda a: (FifoType(a[0], 2), (a[1], a[1]), [a[2], a[2]])),
+        inner.map(lambda a: (MapType(BoolType(), a[0]), (a[1], a[1]), {False: a[2], True: a[2]})),
+        st.builds(lambda a, b: (RecordType((("a", a[0]), ("b", b[0]))), (a[1], b[1]), (a[2], b[2])), inner, inner),
+        inner.map(lambda a: (RecordType((("tag", a[0]), ("value", a[0]))), (a[1], a[1]), (a[2], a[2], True))),
+    )
+
+
+SIMPLE = [(NUMBER, 2, 2), (BoolType(), True, True), (EnumType(Color), Color.RED, "RED"), (SetType(NUMBER), {1}, {1})]
+
+
+@settings(max_examples=60, derandomize=True, deadline=None)
+@given(st.recursive(st.sampled_from(SIMPLE), compound, max_leaves=4))
+def test_itf_py_reads_every_value(case: tuple[Type, Plain, object]) -> None:
+    of, value, read = case
+    assert itf_py.value_from_json(itf_value(of, value)) == read
+
+
+def test_itf_py_reads_a_trace() -> None:
+    trace = two_leaders()
+    read = itf_py.trace_from_json(json.loads(trace_itf(trace)))
+    assert len(read.states) == len(trace) + 1
+    leader = read.states[-1].values["leader"]
+    assert (leader[1].tag, leader[1].value, leader[2].is_some) == ("Some", 1, False)
 
 
 def test_a_lasso_leads_back_without_telling_a_state_twice() -> None:

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from xml.etree import ElementTree
 
+from junitparser import JUnitXml
+
 from conclave.reports.outputs.junit import junit_xml
 from tests.reports.suites import as_expected, differing, erring, mistaken
 
@@ -30,6 +32,14 @@ def test_a_failure_tells_the_run() -> None:
     assert failure.text is not None
     assert "4  win(i=1)" in failure.text
     assert "tests/reports/examples.py:" in failure.text
+
+
+def test_junitparser_counts_the_same() -> None:
+    read = JUnitXml.fromstring(junit_xml([as_expected(), differing("<&\x00"), mistaken(), erring()]).encode())
+    stated = (read.tests, read.failures, read.errors)
+    read.update_statistics()
+    assert stated == (read.tests, read.failures, read.errors) == (12, 3, 1)
+    assert sum(case.is_passed for suite in read for case in suite) == 8
 
 
 def test_names_are_data() -> None:

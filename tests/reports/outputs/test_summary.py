@@ -2,6 +2,13 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
+from itertools import combinations
+from xml.etree import ElementTree
+
+import cmarkgfm
+import pytest
+
 from conclave.reports.outputs.summary import summary_markdown
 from tests.reports.suites import as_expected, differing, erring, mistaken
 
@@ -30,6 +37,19 @@ def test_names_break_neither_tables_nor_blocks() -> None:
     rows = [line for line in text.splitlines() if line.startswith("| one")]
     assert len(rows) == 1
     assert rows[0].count(" | ") == 3
+
+
+@pytest.mark.parametrize(
+    "name", ["plain", "a | b", "a \\| b", "a\\", "`a | b`", "<td>", "- a\n---", "[a](b) &amp;", "|"]
+)
+def test_github_reads_a_table_for_each_model(name: str) -> None:
+    rows = [replace(row, name=name, environment="") for row in (as_expected(), differing(name), mistaken(), erring())]
+    for chosen in (some for size in (1, 2, 4) for some in combinations(rows, size)):
+        page = cmarkgfm.github_flavored_markdown_to_html(summary_markdown(chosen))
+        tables = ElementTree.fromstring(f"<body>{page}</body>").findall("table")
+        assert len(tables) == len({row.model for row in chosen})
+        names = ["".join(line[0].itertext()) for table in tables for line in table.iterfind("tbody/tr")]
+        assert names == [" ".join(name.split())] * len(chosen)
 
 
 def test_a_long_run_is_cut() -> None:

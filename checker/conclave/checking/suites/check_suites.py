@@ -14,7 +14,7 @@ from dataclasses import dataclass, replace
 
 from conclave.base.cores import usable_cores
 from conclave.base.deadline import uninterrupted
-from conclave.base.errors import ConclaveError, ModelMistake, UsageError
+from conclave.base.errors import ConclaveError, ModelMistake, Position, UsageError
 from conclave.base.parent import end_with_parent
 from conclave.base.sent_files import as_sent
 from conclave.checking.engine import ask
@@ -22,8 +22,10 @@ from conclave.checking.find_model import files_read, find_model
 from conclave.checking.suites.compare import Checked, compare, compare_opinions
 from conclave.checking.suites.suite import UNTIL, Configuration
 from conclave.checking.suites.worker_results import from_bytes, to_bytes
+from conclave.language.links import NoEffect
 from conclave.language.model import Model
 from conclave.language.parameter_words import bind, parameters_of_table
+from conclave.language.warnings import ModelWarning, warn
 from conclave.runs.choose import choose
 from conclave.runs.request import Request
 
@@ -75,7 +77,7 @@ def check_one(configuration: Configuration, plan: Plan) -> Checked:
 
         return compare_opinions(checked, *opinions_on(run, plan.engines, plan.seconds, plan.memory))
     except (UsageError, ModelMistake) as mistake:
-        return Checked(configuration, None, (), str(mistake))
+        return Checked(configuration, None, (), str(mistake), position=getattr(mistake, "position", None))
 
 
 def demand_properties(configurations: Sequence[Configuration], names: Sequence[str]) -> None:
@@ -96,7 +98,21 @@ def demand_properties(configurations: Sequence[Configuration], names: Sequence[s
 def model_of(configuration: Configuration) -> Model:
     """The model of a configuration, with its parameters; raises ``UsageError`` or ``ModelMistake`` for none."""
     model = find_model(configuration.model)
-    return bind(model, parameters_of_table(model, configuration.parameters))
+    parameters = parameters_of_table(model, configuration.parameters)
+    ignored: list[ModelWarning] = []
+    while True:
+        try:
+            bound = bind(model, parameters)
+            break
+        except NoEffect as refusal:
+            if not configuration.sizes:  # what is recorded goes on working: 2360ba6 accepted such parameters
+                raise
+            del parameters[refusal.parameter]
+            place = Position(str(configuration.suite.resolve()), configuration.line, 1)
+            ignored.append(ModelWarning("no effect", str(refusal), "the configuration is checked without it", place))
+    for warning in ignored:
+        warn(bound, warning)
+    return bound
 
 
 def check_all(configurations: Sequence[Configuration], plan: Plan, processes: int | None = None) -> Iterator[Checked]:

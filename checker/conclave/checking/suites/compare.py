@@ -5,11 +5,13 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 
-from conclave.base.errors import UsageError
+from conclave.base.errors import Position, UsageError
+from conclave.checking.corrections import Correction, corrections_of
 from conclave.checking.suites.cross_check import Contradiction, contradictions
 from conclave.checking.suites.suite import SIZES, UNTIL, Configuration
+from conclave.language.properties import NO_MODEL_ERROR
 from conclave.language.warnings import ModelWarning
-from conclave.runs.claims import not_claimed
+from conclave.runs.claims import not_claimed, plain
 from conclave.runs.verdict import AT_FIRST, Bound, Outcome, Run, Verdict
 
 A_REASON = "a reason"
@@ -18,11 +20,12 @@ A_REASON = "a reason"
 
 @dataclass(frozen=True)
 class Difference:
-    """Something found that is not what was expected, in words."""
+    """Something found that is not what was expected, in words. stays: whether recording does not end it."""
 
     what: str
     expected: str
     found: str
+    stays: bool = False
 
     def __str__(self) -> str:
         return f"{self.what}: expected {self.expected}, found {self.found}"
@@ -42,6 +45,8 @@ class Checked:
     """Whether somebody has stopped these."""
     is_as_before: bool = False
     """Whether an earlier check has found it, and nothing has changed since."""
+    position: Position | None = None
+    """Where the mistake is, if it is one in the model."""
 
     @property
     def as_expected(self) -> bool:
@@ -52,6 +57,15 @@ class Checked:
     def warnings(self) -> tuple[ModelWarning, ...]:
         """The warnings about the model; they are no difference."""
         return () if self.run is None else self.run.warnings
+
+    @property
+    def corrections(self) -> list[Correction]:
+        """The corrections of shipped models that may be why it is not as expected."""
+        if self.run is None or not self.differences:
+            return []
+        is_later = bool(self.configuration.properties)  # which those releases did not record
+        found = corrections_of(type(self.run.model))
+        return [one for one in found if not (is_later and one.after in ("2360ba6", "8c74324"))]
 
     @property
     def interrupted(self) -> bool:
@@ -71,6 +85,8 @@ def compare(configuration: Configuration, run: Run, selected: Sequence[str] = ()
     if not selected:
         _demand_known(configuration, "property", named, found, run.left_out)
     _demand_known(configuration, "rule", configuration.never, [rule.name for rule in run.rules], {})
+    if not selected:
+        differences.extend(_lost(configuration, run))
     unclaimed = not_claimed(type(run.model))
     for name, verdict in found.items():
         if name in unclaimed and name not in configuration.expect:
@@ -78,7 +94,7 @@ def compare(configuration: Configuration, run: Run, selected: Sequence[str] = ()
         expected = configuration.expected(name)
         if verdict.outcome is not expected:
             words = verdict.outcome.value + (f" ({verdict.reason})" if verdict.outcome is Outcome.UNKNOWN else "")
-            differences.append(Difference(name, expected.value, words))
+            differences.append(Difference(name, expected.value, words, verdict.outcome is Outcome.UNKNOWN))
             continue
         if expected is not Outcome.HOLDS and configuration.because.get(name) == "":
             remedy = f'none: say why in because = {{ {name.replace(" ", "_")} = "..." }}'
@@ -102,6 +118,21 @@ def compare(configuration: Configuration, run: Run, selected: Sequence[str] = ()
     differences.extend(_bounds(configuration, run))
     differences.extend(_chances(configuration, run))
     return Checked(configuration, run, tuple(differences))
+
+
+def properties_of(run: Run) -> list[str]:
+    """The properties to be recorded as checked."""
+    return [plain(one.property) for one in run.verdicts if one.property != NO_MODEL_ERROR.name]
+
+
+def _lost(configuration: Configuration, run: Run) -> list[Difference]:
+    """Properties that were checked when it was recorded, and are not."""
+    checked = {plain(one.property) for one in run.verdicts}
+    return [
+        Difference(name, "to be checked", f"that it is not: {run.left_out.get(name, 'the model has no such property')}")
+        for name in configuration.properties
+        if name not in checked
+    ]
 
 
 def _was_recorded(configuration: Configuration, run: Run, verdict: Verdict) -> bool:
@@ -133,14 +164,14 @@ def compare_opinions(checked: Checked, opinions: Sequence[Verdict], interrupted:
     assert checked.run is not None
     found = list(map(_contradiction, contradictions(checked.run, opinions)))
     if interrupted:
-        found.append(Difference("further engines", "to be asked", "interrupted"))
+        found.append(Difference("further engines", "to be asked", "interrupted", stays=True))
     differences = (*checked.differences, *found)
     return replace(checked, differences=differences, opinions=tuple(opinions), were_stopped=interrupted)
 
 
 def _contradiction(between: Contradiction) -> Difference:
     words = f"{_said(between.one)}, and {_said(between.other)}"
-    return Difference(between.property, "engines that agree", words)
+    return Difference(between.property, "engines that agree", words, stays=True)
 
 
 def _said(verdict: Verdict) -> str:

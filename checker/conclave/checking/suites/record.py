@@ -15,7 +15,15 @@ import tomlkit
 
 from conclave.base.errors import UsageError
 from conclave.base.replace_file import replace_file
-from conclave.checking.suites.compare import Checked, bounds_of, chances_of, dead_rules, lengths_of, sizes_of
+from conclave.checking.suites.compare import (
+    Checked,
+    bounds_of,
+    chances_of,
+    dead_rules,
+    lengths_of,
+    properties_of,
+    sizes_of,
+)
 from conclave.checking.suites.suite import UNTIL, Configuration, read_suite
 from conclave.checking.suites.toml_editing import Place, put, put_names
 from conclave.runs.claims import plain
@@ -40,6 +48,11 @@ def unexplained(checked: Sequence[Checked]) -> list[str]:
         if names:
             lines.append(f"{one.configuration.suite.name}: {one.configuration.name}: {', '.join(names)}")
     return lines
+
+
+def is_recorded(checked: Checked) -> bool:
+    """Whether recording makes it as expected, but for the reasons of violations."""
+    return _complete(checked) is not None and not any(one.stays for one in checked.differences)
 
 
 def unfinished(checked: Sequence[Checked]) -> list[str]:
@@ -99,8 +112,8 @@ def _change(document: Any, checked: Sequence[Checked], configurations: Collectio
     entries = document["configuration"]
     for one in checked:
         for place, _, new in _changes(one):
-            if place == ("never",):
-                put_names(entries[one.configuration.index], "never", new or ())
+            if place in (("never",), ("properties",)):
+                put_names(entries[one.configuration.index], place[0], new or ())
             elif place != ("vacuous",):
                 put(entries[one.configuration.index], place, new)
     vacuous = {one.index: {*one.vacuous} for one in configurations}
@@ -138,6 +151,7 @@ def _recorded(configuration: Configuration) -> dict[Place, Any]:
     return _places(
         {name: outcome.value for name, outcome in configuration.expect.items() if outcome is not Outcome.HOLDS},
         configuration.because,
+        configuration.properties,
         configuration.never,
         configuration.vacuous,
         configuration.sizes,
@@ -161,6 +175,7 @@ def _found(configuration: Configuration, run: Run) -> dict[Place, Any]:
     return _places(
         {name: outcome.value for name, outcome in outcomes.items() if outcome is not Outcome.HOLDS},
         because,
+        properties_of(run),
         dead_rules(run),
         _vacuous(configuration, run),
         sizes_of(run),
@@ -182,6 +197,7 @@ def _vacuous(configuration: Configuration, run: Run) -> list[str]:
 def _places(
     expect: dict[str, str],
     because: dict[str, str],
+    properties: Sequence[str],
     never: Sequence[str],
     vacuous: Sequence[str],
     sizes: dict[str, int],
@@ -190,9 +206,8 @@ def _places(
     chances: dict[str, str],
 ) -> dict[Place, Any]:
     """The places of all that is recorded, in the order in which it is written."""
-    lists: dict[Place, Any] = {
-        (key,): sorted({*names}) for key, names in (("never", never), ("vacuous", vacuous)) if names
-    }
+    named = {"properties": properties, "never": never, "vacuous": vacuous}
+    lists: dict[Place, Any] = {(key,): sorted({*names}) for key, names in named.items() if names}
     return {
         **_in_table("expect", expect),
         **_in_table("because", because),
@@ -210,7 +225,10 @@ def _in_table(key: str, table: Mapping[str, Any]) -> dict[Place, Any]:
 
 def _shown(place: Place, old: Any, new: Any) -> str:
     nothing = Outcome.HOLDS.value if place[0] == "expect" else "nothing"
-    return " -> ".join(nothing if value is None else str(value) for value in (old, new))
+    return " -> ".join(
+        nothing if value is None else ", ".join(value) if place == ("properties",) else str(value)
+        for value in (old, new)
+    )
 
 
 @contextlib.contextmanager

@@ -12,6 +12,7 @@ A suite is a TOML file::
     because = { uniqueness = "…" }        # why; an empty reason fails until it is filled in
     never = ["trust_again"]               # rules that are expected never to be enabled
     large = true                          # only on request
+    properties = ["uniqueness"]           # those that were checked: one that is lost is a difference
     states = 150                          # recorded sizes; --record writes them, and all else that is found
     counterexamples = { uniqueness = 9 }  # recorded lengths of shortest counterexamples
     bounds = { messages = [3, 6] }        # fewest and most until a leader is agreed on; {} asks --record to count
@@ -23,6 +24,7 @@ from __future__ import annotations
 import re
 from collections import Counter
 from collections.abc import Sequence
+from contextlib import suppress
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
@@ -45,6 +47,7 @@ _KEYS = {
     "expect",
     "because",
     "never",
+    "properties",
     "large",
     "vacuous",
     "counterexamples",
@@ -75,6 +78,18 @@ class Configuration:
     """The recorded fewest and most of ``WHAT``; None where they are not to be counted."""
     chances: dict[str, str] | None = None
     """The recorded probability and averages; under ``UNTIL`` what is to come, if no leader; None if nobody asks."""
+    properties: tuple[str, ...] = ()
+    """Those that were checked when it was recorded."""
+
+    @property
+    def line(self) -> int:
+        """Where it begins in its suite, from 1; the first line if that cannot be told."""
+        with suppress(OSError, UnicodeError, IndexError):
+            lines = self.suite.read_text("utf-8-sig").splitlines()
+            return [k for k, line in enumerate(lines, 1) if re.match(r"\s*\[\[\s*configuration\s*\]\]", line)][
+                self.index
+            ]
+        return 1
 
     def expected(self, name: str) -> Outcome:
         """What is expected of a property."""
@@ -183,6 +198,7 @@ def _configuration(path: Path, index: int, model: str, entry: Any, vacuous: Sequ
         (*map(plain, vacuous), *map(plain, names(entry, "vacuous", place))),
         _bounds(entry, place),
         {key: str(value) for key, value in table_in(entry, "chances", place).items()} if "chances" in entry else None,
+        tuple(map(plain, names(entry, "properties", place))),
     )
 
 

@@ -2,8 +2,11 @@
 
 The format: Apalache, ADR 015, https://apalache-mc.org/docs/adr/015adr-trace.html. Whole numbers are written as
 ``#bigint``, sets as ``#set``, maps as ``#map``, messages on a link as a list, members of an enum by name, and an
-optional value as the variant ``None`` or ``Some``. As Quint does, ``mbt::actionTaken`` names the step that led to a
+optional value with the tag ``None`` or ``Some``. As Quint does, ``mbt::actionTaken`` names the step that led to a
 state.
+
+itf-py takes whatever has just the keys ``tag`` and ``value`` for a variant, and cannot read one whose tag is ``None``
+or whose value is a number. With a third key, it reads a record.
 """
 
 from __future__ import annotations
@@ -83,10 +86,11 @@ def itf_value(of: Type, value: Plain) -> Any:
             return of.show(value)
         case OptionalType():
             if value is None:
-                return {"tag": "None", "value": {"#tup": []}}
-            return {"tag": "Some", "value": itf_value(of.of, value)}
+                return {"tag": "None", "value": {"#tup": []}, "is_some": False}
+            return {"tag": "Some", "value": itf_value(of.of, value), "is_some": True}
         case RecordType():
-            return {name: itf_value(part, held) for (name, part), held in zip(of.fields, value, strict=True)}
+            fields = {name: itf_value(part, held) for (name, part), held in zip(of.fields, value, strict=True)}
+            return fields | ({"is_record": True} if fields.keys() == {"tag", "value"} else {})
         case SaidType():
             return {"#set": [itf_value(of.domain, message) for message in value]}
         case MapType():

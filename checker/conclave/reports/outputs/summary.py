@@ -66,15 +66,18 @@ def _matrices(rows: Sequence[SuiteRow]) -> list[str]:
     parts = []
     for model, of_model in by_model(rows):
         properties = properties_of(of_model)
-        head = f"| configuration | {' | '.join(_text(name) for name in properties)} |"
-        lines = [head, "| --- " * (len(properties) + 1) + "|"]
+        lines = [_line(["configuration", *map(_text, properties)]), _line(["---"] * (len(properties) + 1))]
         for row in of_model:
             found = {verdict.property: verdict for verdict in row.verdicts}
             cells = [_cell(row, found.get(name)) for name in properties]
             environment = f" ({_text(row.environment)})" if row.environment else ""
-            lines.append(f"| {_text(row.name)}{environment} | {' | '.join(cells)} |")
+            lines.append(_line([_text(row.name) + environment, *cells]))
         parts.append(f"### {_text(model)}\n\n" + "\n".join(lines))
     return parts
+
+
+def _line(cells: Sequence[str]) -> str:
+    return f"| {' | '.join(cells)} |"
 
 
 def _cell(row: SuiteRow, verdict: Verdict | None) -> str:
