@@ -29,8 +29,10 @@ from conclave import (
     when,
 )
 from conclave.base.errors import ModelMistake
+from conclave.checking.engine import ask
 from conclave.command.main import main
 from conclave.runs.interpreter import Interpreter
+from conclave.runs.request import Request
 from conclave.runs.verdict import Outcome
 
 
@@ -172,7 +174,7 @@ def test_a_number_that_grows_forever_is_named_and_violations_are_told():
 
 def test_a_link_that_fills_forever_is_named_with_its_steps():
     reason = check(Heartbeat).verdict("no model error").reason
-    assert all(word in reason for word in ("from 0 to 1", "prepare()", "beat()", "self.net.count(i, j)"))
+    assert all(word in reason for word in ("from 0 to 1", "prepare()", "beat()", "when(self.net.count(0, 1) == 0)"))
 
 
 @pytest.mark.parametrize("most", [60, 700])
@@ -258,3 +260,18 @@ def test_commands_work_with_found_sizes(tmp_path, monkeypatch, capsys):
     assert main(["explore", "./pile.py", "--output", "pile.html"]) == 0
     for _ in ("searched", "from the cache"):
         assert main(["check", "pile.toml"]) == 0
+
+
+def test_a_checkpoint_is_resumed_with_the_sizes_that_were_found(tmp_path):
+    class Wide(Model):
+        x = Map(Range(6), int)
+
+        @rule(i=Range(6))
+        def up(self, i):
+            when(self.x[i] < 11)
+            self.x[i] += 1
+
+    options = {"checkpoint": tmp_path / "kept", "checkpoint_every": 0}
+    assert not ask(Request(Wide(), options=options, threads=1, most_states=300_000)).figures.complete
+    figures = ask(Request(Wide(), options={"checkpoint": tmp_path / "kept"})).figures
+    assert figures.resumed and figures.states == 12**6

@@ -11,11 +11,13 @@ from typing import Any
 
 from conclave.base.errors import Disabled, ModelFault
 from conclave.language import types
+from conclave.language.crashes import Crashes
 from conclave.language.election import Election
 from conclave.language.model import Model, State
 from conclave.language.rules import RuleKind
 from conclave.language.source_places import SHIPPED, is_environment, is_tool, place_of_class, position_of
 from conclave.language.warnings import EMPTY_MODEL, ModelWarning, warn
+from conclave.runs.environment import NO_FAULTS, faults_in_words
 from conclave.runs.interpreter import Interpreter
 from conclave.runs.real_numbers import with_real_numbers
 from conclave.runs.trace import Trace
@@ -36,6 +38,8 @@ def warn_of_emptiness(exploration: Exploration) -> None:
     if search.states == 1:
         what = "no step is enabled in it" if search.terminal_states else "no step changes it"
         remedy = "check the guards and the initial values; a variable starts with the first value of its type"
+        if isinstance(model, Crashes) and faults_in_words(model) == NO_FAULTS:
+            remedy = f"if all steps wait for a fault, allow one, such as crashes=1; otherwise {remedy}"
         problem = f"the model has only one state: {what}"
         warn(model, ModelWarning(EMPTY_MODEL, problem, remedy, place_of_class(type(model))))
     elif isinstance(model, Election) and _nobody_leads(exploration):

@@ -6,20 +6,21 @@ model. A search that meets one decides nothing but the violations that it has fo
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Mapping
 from contextlib import suppress
 from dataclasses import replace
 
 from conclave.base.deadline import GaveUp, until
 from conclave.base.errors import ModelMistake
 from conclave.checking.engine import AUTO, EXPLORER, engines
+from conclave.checking.growth_words import growth_in_words
 from conclave.checking.open_types import demand_not_listed
 from conclave.checking.unknown_verdicts import nothing_known
 from conclave.language.model import Model
 from conclave.language.network import Order
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.language.sizes import ENDLESS, FIRST, INT, NEGATIVE, Overflow, Size, open_sizes, resized, sizes_in_words
-from conclave.runs.pumping import Pump, pumped
+from conclave.runs.pumping import pumped
 from conclave.runs.request import Request
 from conclave.runs.verdict import Outcome, Run, Verdict
 
@@ -131,7 +132,7 @@ class _Sizing:
             with until(self._request.deadline):
                 found = pumped(trace, overflow)
             if found.pump is not None:
-                return self._glance(run, _endless_in_words(found.pump, run.model))
+                return self._glance(run, growth_in_words(found.pump, run.model))
             size = overflow.size
             known = next((one for one in self._least if one.name == size.name), size)
             needed = self._least[known] = max(overflow.needed, found.needed.get(size.name, 0))
@@ -251,34 +252,3 @@ def _with_spare(model: Model, size: Size, needed: int) -> int:
     while value < needed:
         value *= factor if value < 16 or not size.keyword else 2
     return value
-
-
-def _endless_in_words(pump: Pump, model: Model) -> str:
-    """What grows, by which steps, and what to do about it."""
-    size, place = min(pump.grown.items(), key=lambda item: bool(item[0].keyword))  # a bound on a number may bound all
-    own = "self." + place.removeprefix("an element of ").partition("[")[0]
-    if size.name in model.networks:
-        source, target = place.removeprefix(size.name)[1:-1].split("][")
-        place = f"the link of {size.name} from {source} to {target}"
-        count = f"{own}.count(i, j)"
-        remedy = f"Let the sender wait with when({count} == 0), or bound the model with within({count} < 2)"
-        if all(step.rule.startswith("duplicate") for step in pump.loop):
-            remedy = "Give duplicates= a number, or the network a capacity="
-    else:
-        own += "[i]" * place.count("[") + (place.rpartition("]")[2] if "]" in place else "")
-        if size.keyword:
-            remedy = f"Bound the model in that step with within(len({own}) < 3)"
-        elif place.startswith("an element") or size.name == NEGATIVE:
-            remedy = "Bound the model in that step with within(...)"
-        else:
-            remedy = (
-                f"Bound the model in that step with within({own} < 3); or, if the number is only compared, copied and "
-                "increased, declare Term = Counter() and use it in place of int"
-            )
-    before = f"after {_listed(pump.before)}, " if pump.before else ""
-    return f"{place} grows without bound: {before}{_listed(pump.loop)} can be repeated forever. {remedy}"
-
-
-def _listed(steps: Iterable[object]) -> str:
-    names = list(map(str, steps))
-    return ", ".join(names) if len(names) <= 8 else f"{len(names) - 6} steps and then {', '.join(names[-6:])}"

@@ -13,7 +13,7 @@ from typing import Any
 
 from conclave.base.deadline import keep_going
 from conclave.language import types
-from conclave.language.model import Model, State
+from conclave.language.model import Model, Rule, State
 from conclave.language.sizes import INT, NEGATIVE, Overflow, Size, open_sizes, resized, roomy
 from conclave.language.steps import Step
 from conclave.language.types import Plain, Type
@@ -32,11 +32,16 @@ _EFFORT = 6000
 
 @dataclass(frozen=True)
 class Pump:
-    """After the steps ``before``, the steps ``loop`` can be repeated; the parts of the state in ``grown`` grow."""
+    """After the steps ``before``, the steps ``loop`` can be repeated; a part of the state grows.
+
+    size, place: which size that takes, and the part. rule: one of the loop that makes it grow, if possible no delivery.
+    """
 
     before: tuple[Step, ...]
     loop: tuple[Step, ...]
-    grown: dict[Size, str]
+    size: Size
+    place: str
+    rule: Rule
 
 
 @dataclass
@@ -76,9 +81,12 @@ class _Pumping:
             for start in range(first, len(states) - length):
                 end = start + length
                 if self._effort > 0 and any(size.name == name for size in _grown(used[start], used[end])):
-                    grown = self._repeat(states[end], steps[start:end])
-                    if grown:
-                        self._found.pump = Pump(tuple(steps[:start]), tuple(steps[start:end]), grown)
+                    loop = tuple(steps[start:end])
+                    if grown := self._repeat(states[end], loop):
+                        size = min(grown, key=lambda one: bool(one.keyword))  # a bound on a number may bound all
+                        raising = [k for k in range(start, end) if size in _grown(used[k], used[k + 1])] or [start]
+                        rule = min((self._rules[steps[k].rule] for k in raising), key=lambda one: bool(one.network))
+                        self._found.pump = Pump(tuple(steps[:start]), loop, size, grown[size], rule)
                         return self._found
         return self._found
 

@@ -1,0 +1,66 @@
+"""What grows without bound, by which steps, and which line would end that."""
+
+from __future__ import annotations
+
+import ast
+from collections.abc import Iterable
+
+from conclave.frontend.source import source_of
+from conclave.language.model import Action, Model, Rule
+from conclave.language.sizes import NEGATIVE
+from conclave.runs.pumping import Pump
+
+_INSIDE = "an element of "
+
+
+def growth_in_words(pump: Pump, model: Model) -> str:
+    """The reason why nothing but violations is known of a model, and the remedy."""
+    place, name = pump.place, pump.size.name
+    if name in model.networks:
+        source, target = place.removeprefix(name)[1:-1].split("][")
+        place, remedy = f"the link of {name} from {source} to {target}", _for_link(name, pump.rule)
+    else:
+        remedy = _for_variable(pump)
+    before = f"after {_listed(pump.before)}, " if pump.before else ""
+    return f"{place} grows without bound: {before}{_listed(pump.loop)} can be repeated forever. {remedy}"
+
+
+def _for_link(network: str, rule: Rule) -> str:
+    if rule.action is Action.DUPLICATE or rule.function is None:
+        return "Give duplicates= a number, or the network a capacity="
+    source = source_of(rule.function)
+    sends = [
+        node
+        for node in source.nodes
+        if isinstance(node, ast.Call) and ast.unparse(node.func).endswith(f".{network}.send") and len(node.args) > 1
+    ]
+    ends = ", ".join(map(ast.unparse, sends[0].args[:2])) if sends else "i, j"
+    line = f" (line {source.position(sends[0]).line})" if sends else ""
+    count = f"self.{network}.count({ends})"
+    return (
+        f"Before the send in {rule.name}{line}, write when({count} == 0) to let the sender wait, "
+        f"or within({count} < 2) to bound the model"
+    )
+
+
+def _for_variable(pump: Pump) -> str:
+    place, rule = pump.place, pump.rule
+    names = [*(rule.message_names if rule.network else ()), *(one.name for one in rule.parameters)]
+    node = "i" if rule.actor is None else names[rule.actor]
+    own = "self." + place.partition("[")[0] + f"[{node}]" * place.count("[") + place.rpartition("]")[2] * ("]" in place)
+    where = f"To bound the model, begin {rule.name} with"
+    if place.startswith(_INSIDE):
+        return f"{where} within(...)"
+    if pump.size.keyword:
+        return f"{where} within(len({own}) < 3)"
+    if pump.size.name == NEGATIVE:
+        return f"{where} within({own} > -3)"
+    return (
+        f"{where} within({own} < 3). Or, if the number is only compared, copied and increased, declare "
+        "Term = Counter() and use it in place of int"
+    )
+
+
+def _listed(steps: Iterable[object]) -> str:
+    names = list(map(str, steps))
+    return ", ".join(names) if len(names) <= 8 else f"{len(names) - 6} steps and then {', '.join(names[-6:])}"
