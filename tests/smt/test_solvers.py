@@ -15,11 +15,17 @@ import z3
 
 from conclave.base.apart import Apart
 from conclave.base.deadline import Deadline, GaveUp, Interrupted, keep_going, time_limit, until
+from conclave.compiler.compile import compile_model
+from conclave.language.properties import Scope
+from conclave.models.bully import Bully
 from conclave.smt.certificate_check import second_word
 from conclave.smt.limits import Limits
 from conclave.smt.sat import CadicalSolver, Z3Solver
 from conclave.smt.smtlib import commands
 from conclave.smt.solvers import check, new_context
+from conclave.smt.spacer import Spacer
+from conclave.smt.symbolic_engines import SymbolicEngines
+from tests.smt.mutants import PROPERTIES
 
 
 def pigeons(holes):
@@ -61,7 +67,13 @@ def by_cadical():
     return by_sat(CadicalSolver)
 
 
-ENDLESS = [lambda: by_sat(Z3Solver), by_cadical, in_a_context_of_its_own, by_cvc5]
+def by_spacer():
+    system = compile_model(Bully(n=3), [PROPERTIES["one leader"]])
+    spacer = Spacer(SymbolicEngines(system).goal(system.predicates[0], Scope.ALWAYS), Limits())
+    return lambda: spacer.prove(10**9)
+
+
+ENDLESS = [by_spacer, lambda: by_sat(Z3Solver), by_cadical, in_a_context_of_its_own, by_cvc5]
 
 
 @pytest.mark.parametrize("question", ENDLESS)

@@ -136,6 +136,9 @@ class SymbolicEngine(Engine):
                 verdict, found = lasso_verdict(together, one, formulas[one], effort)
             if found.interrupted and request.deadline.left == 0:
                 verdict = replace(verdict, reason=f"out of time after {request.deadline.elapsed:.0f} s")
+            elif verdict.reason.startswith("out of time"):  # the seconds in it are those of the last stage
+                _, comma, so_far = verdict.reason.partition(", ")
+                verdict = replace(verdict, reason=f"out of time after {request.deadline.elapsed:.0f} s{comma}{so_far}")
             if certificate is not None and isinstance(one, Property):
                 verdict, note = _certified(certificate, request, engines, one, verdict, found)
                 notes.append(note)
