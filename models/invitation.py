@@ -195,7 +195,7 @@ class Invitation(Election):
         """Become the coordinator of a new group without members."""
         self.coordinator[i] = i
         self.number[i] = self.unused_number(i)
-        self.members[i].clear()
+        self.members[i] = set()
 
     def unused_number(self, i: int) -> int:
         """The lowest number of a group of ``i`` that no other node and no message knows."""

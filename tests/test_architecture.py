@@ -5,6 +5,7 @@ from __future__ import annotations
 import ast
 import re
 from collections.abc import Iterator
+from graphlib import TopologicalSorter
 from pathlib import Path
 
 import conclave
@@ -52,6 +53,20 @@ def test_imports_point_one_way() -> None:
             if other is not None and LAYERS.index(other) > LAYERS.index(own):
                 upward.append(f"{path.relative_to(PACKAGE)}:{line} imports {name}")
     assert upward == []
+
+
+def test_the_compiler_reads_the_core_language_alone() -> None:
+    for path in sorted(PACKAGE.glob("compiler/*.py")):
+        assert not re.search(r"^\s*(import ast\b|from ast )|\.syntax\b|\.tree\b", path.read_text(), re.M), path.name
+
+
+def test_the_front_end_and_the_compiler_have_no_circles_of_imports() -> None:
+    paths = [*PACKAGE.glob("frontend/*.py"), *PACKAGE.glob("compiler/*.py")]
+    needs = {
+        f"{path.parent.name}.{path.stem}": [".".join(name.split(".")[:2]) for _, name in imports_of(path)]
+        for path in paths
+    }
+    TopologicalSorter(needs).prepare()
 
 
 def test_the_map_has_the_layers_in_their_order() -> None:

@@ -111,11 +111,11 @@ def test_a_mistake_in_a_model_names_its_line(tmp_path: Path, capsys: pytest.Capt
     path = tmp_path / "mine.py"
     path.write_text(
         "from conclave import Model, Range, Var, rule\n\n\nclass Mine(Model):\n    x = Var(Range(3))\n\n"
-        "    @rule\n    def go(self) -> None:\n        while self.x < 2:\n            self.x += 1\n"
+        "    @rule\n    def go(self) -> None:\n        with self.x:\n            self.x += 1\n"
     )
     assert main(["run", str(path)]) == 2
     error = capsys.readouterr().err
-    assert "mine.py:9:9: a while loop is not part of the language of models" in error
+    assert "mine.py:9:9: with is not part of the language of models" in error
     assert "for j in self.Node" in error and "Traceback" not in error
 
 

@@ -149,17 +149,13 @@ def test_sets_and_queues_are_those_of_python(model: type[Model]) -> None:
 
 REFUSED = [
     "self.seen[i] = {self.status[j] for j in self.Node}  #! values of Status and of Range(0, 3) have no common type",
-    "for j in {j for j in self.Node if j != i}: self.count = j  #! a set made here, which has no order | inside: for j",
-    "self.count = sum({(j, i) for j in self.Node})  #! a set of a tuple | numbers of a small range",
-    "self.count = len({100 * j for j in self.Node})  #! a set over 201 possible elements; at most 62",
-    "when(any(3 // j == 1 for j in {k for k in range(3)}))  #! may go wrong or changes the state | for j in self.Node",
-    "when(any(j == i for j in {self.leader[k] for k in self.Node} | {self.status[i]}))  #! have no common type",
-    "self.count = 1 + len(self.seen[0] if self.count == 0 else {i})  #! from a variable and one made here",
-    "self.queue = self.queue[::2]  #! a slice with a step | loop over the elements",
-    "self.queue[1:] = (1,)  #! an assignment to self.queue[1:] | del self.log[k:]",
-    "self.count = self.leader[0:1]  #! a slice of self.leader | slices are for queues",
-    "self.queue = self.queue[: self.leader[i]]  #! self.leader[i], which may be None, in a slice | ask for None before",
-    "del self.seen[i][1:]  #! del of an element of self.seen[0] | del self.queue[k]",
+    "for j in {j for j in self.Node if j != i}: self.count = j  #! a set made here, which has no order | in sorted(",
+    "self.count = sum({(j, i) for j in self.Node})  #! a tuple where a number is needed",
+    "when(any(3 // j == 1 for j in {k for k in range(3)}))  #! may go wrong or changes the state | sorted(...)",
+    "when(any(j == i for j in {self.leader[k] for k in self.Node} | {self.status[i]}))  #! is never equal to",
+    "self.count = self.leader[0:1]  #! a slice of self.leader | make a list",
+    "self.queue = self.queue[: self.leader[i]]  #! self.leader[i], which may be None, in a slice | or 0",
+    "del self.seen[i][1:]  #! del of an element of self.seen[0] | use discard",
 ]
 
 

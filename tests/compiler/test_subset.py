@@ -24,12 +24,7 @@ IN_RULES = [
     "self.count = count + 1  #! count is not defined here | write self.count",
     "self.count = foo  #! foo is not defined here | define it",
     "for j in range(n): pass  #! n is not defined here | write self.n",
-    """
-    if self.queue:
-        x = 1
-    self.queue.append(0)
-    self.count = x  #! x may have no value here | give it one on every path
-    """,
+    "self.count = x; x = 1  #! x may have no value here | give it one on every path",
     "for j in M.Node: pass  #! M.Node is the declaration, not its value | write self.Node",
     "self.count = M.n  #! M.n is a declaration, not its value | write self.n",
     "super().foo()  #! M has no foo",
@@ -43,7 +38,7 @@ IN_RULES = [
     "self.net.send(0, self.Message())  #! self.net.send takes 3 arguments here, not 2",
     "when(self.status[i] == 1)  #! a value of Status is never equal to 1 | compare with a member: Status.IDLE",
     "when(self.status[i] == 'BUSY')  #! compared with the text 'BUSY' | compare with a member: Status.IDLE",
-    "when(self.status[i] < Status.LEADER)  #! enum members have no order | compare with ==, in (A, B)",
+    "when(self.status[i] < Status.LEADER)  #! enum members have no order | IntEnum",
     "when(self.status[i] == Status.IDLE or Status.BUSY)  #! a value of Status used as a truth value | compare it",
     "when(self.leader == i)  #! a value of Map(Range(0, 3), Optional(Range(0, 3))) is never equal to",
     "self.status[i] = 1  #! 1 is no value of Status | write a member: Status.IDLE",
@@ -52,101 +47,53 @@ IN_RULES = [
     "self.count = self.leader  #! a value of Map(Range(0, 3), Optional(Range(0, 3))) is no value of Range(0, 4)",
     "self.seen[i] = 3  #! 3 is no value of Set(Range(0, 3))",
     "self.status[Status.BUSY] = Status.BUSY  #! is no value of Range(0, 3) | keys of this map are of Range(0, 3)",
-    "self.count = self.count or 1  #! or between values | bool(self.count)",
-    "when(self.leader[i])  #! a value of Optional(Range(0, 3)) used as a truth value | with None, or with a value",
     "self.seen[i].append(1)  #! self.seen[0] has no append | add, discard, clear",
-    "x = self.status[i].name  #! has no name | compare it with members",
     "self.net.recv(i)  #! a network has no operation recv | send, between, count, drop",
     "self.net.send(i, 0, self.Message(Status.BUSY, 1))  #! a record made without names | write kind=",
-    "self.count = len(self.status)  #! len of a value of Map( | Set, Bag, Fifo",
     "self.status[i] = Status(1, 2)  #! Status(1, 2) makes no Status | write a member: Status.IDLE",
     """
     if self.queue:
         x = Status.BUSY
     else:
         x = 1
-    if x == 1:  #! x has another type on another path: values of Status and of Range(1, 2) | use two names
+    if x == 1:  #! a value of Status is never equal to 1 | compare with a member
         self.queue.append(0)
     """,
     # Changes that are none.
     "self.n = 4  #! self.n is a parameter and never changes | declare a variable: n = Var(",
     "self.net = 4  #! an assignment to the network net | self.net.send(source, target, message)",
     "self.step = 4  #! an assignment to the method step | another name",
-    """
-    s = self.seen[i]
-    s.add(1)  #! add on a value that is not part of the state | change a variable through self
-    """,
     "self.count == 3  #! self.count == 3 computes a value and drops it | when(...)",
-    "(1, 2)[0] = 3  #! an assignment to (1, 2)[0], which is not part of the state",
+    "(1, 2)[0] = 3  #! (1, 2)[0] changes a tuple that cannot change",
     # Calls.
     "x = np.zeros(3)  #! a call of np.zeros, which is no function of the model | write out what you need",
-    "self.count = math.gcd(3, 4)  #! a call of math.gcd",
     "self.count = random.randint(0, 3)  #! a call of random.randint | @rule(i=Node, x=Uniform(Range(6)))",
     "self.count = randint(0, 3)  #! a call of randint | @rule(i=Node, x=Uniform(Range(6)))",
     "when(time.time() > 3)  #! a call of time.time | declare a Timer",
     "when(monotonic() > 3)  #! a call of monotonic | declare a Timer",
-    "print(i)  #! a call of print | the trace shows every step",
-    "logging.info(i)  #! a call of logging.info | the trace shows every step",
     "self.leader = i  #! self.leader has a value for each key, not one for all | name the key: self.leader[i] = ...",
     "self.Leader[i] = 0  #! self.Leader is a constant, which no rule changes | declare a variable: leader = Map",
-    "{i}.add(1)  #! add on a set that is not part of the state | s = s | {i}",
     "self.noted = i  #! noted is annotated, but not declared | write noted = Map(...)",
-    "x = sorted(self.seen[i])  #! a call of sorted | use min or max",
-    "for j in enumerate(self.Node): pass  #! a call of enumerate | loop over the domain",
-    "x = list(self.seen[i])  #! a call of list | use a tuple for constants",
-    "x = str(i)  #! a call of str | rules do not compute text",
-    "x = 'node %d' % i  #! the text 'node %d' where a number is needed",
     "self.count = max()  #! max takes values, or one collection",
-    "self.count = max(self.seen[i], key=len)  #! max takes values, or one collection",
     # Constructs.
-    "x = f'node {i}'  #! an f-string is not part of the language of models | rules do not compute text",
-    "while self.count < 3: self.count += 1  #! a while loop is not part of the language | for j in self.Node",
-    "x = [1, 2]  #! a list is not part of the language | use a tuple for constants, a Set, Bag or Fifo",
-    "x = [j for j in self.Node]  #! a list comprehension is not part of | use any, all, sum, min or max",
-    "x = {}  #! a dict is not part of the language | use a Record or a Map",
     """
     try:  #! try is not part of the language | test the condition with if
         pass
     except ValueError:
         pass
     """,
-    "self.count = self.count / 2  #! / is not part of the language | use //",
-    "self.count /= 2  #! / is not part of the language | use //",
-    "when((self.count > 1) & (i > 1))  #! a bit operation on truth values | write or, and, !=",
+    "self.count = self.count / 2  #! is no value of Range(0, 4) | // divides",
     "when(~(self.count > 1))  #! ~ on a value of Bool | write not",
     "self.count = 1 << self.count * 30  #! a number here may pass 2^62 | smaller ranges",
-    "self.count = self.count ** 2  #! the operator Pow is not part of the language",
-    "f = lambda x: x  #! a lambda is not part of the language | write a helper method",
-    "self.count = 0.5  #! 0.5 is not part of the language | use whole numbers",
+    "self.count = 0.5  #! a fraction is no value of Range(0, 4)",
     "import os  #! an import is not part of the language | at the top of the file",
-    "assert self.count > 0, str(i)  #! a call in the words of an assertion | name values only",
-    "raise ValueError  #! raise is not part of the language | when(...)",
-    "when((x := self.count) > 1)  #! := is not part of the language | on a line of its own",
-    "x = y = 1  #! a chained assignment is not part of the language | on two lines",
-    "del self.count  #! del of something other than an element of a queue | assign another value",
-    "del self.status[i]  #! del of an element of self.status | del self.queue[k]",
-    "for a, b in ((1, 2), (3, 4)): pass  #! a loop over pairs is not part of the language | nest loops",
-    """
-    def f():  #! a function inside a function is not part of the language | write a helper method
-        pass
-    """,
-    """
-    match self.count:  #! match is not part of the language | use if / elif / else
-        case 1:
-            pass
-    """,
-    "x = (j for j in self.Node)  #! a generator outside of any, all, sum, min and max | wrap it",
+    "assert self.count > 0, self.step(i)  #! a call of a method in the words of an assertion | name values only",
+    "del self.count  #! del of something other than an element is not part | assign another value",
+    "del self.status[i]  #! del of an element of self.status | a map keeps all its keys",
     # Loops.
     "for j in self.n: pass  #! a loop over 3, which is no finite collection | loop over a domain",
-    "for j in self.status: pass  #! a loop over a map | loop over its domain",
-    "for j in {1, 2}: pass  #! a loop over a set written out, which has no order | write a tuple",
-    "for j in range(10**5 if False else 100000): pass  #! the operator Pow",
     "for j in range(100000): pass  #! a loop of 100000 turns; at most 10000",
     "for j in range(0, 3, 0): pass  #! range with a step of 0",
-    """
-    self.count = (self.count + 1) % 4
-    for j in range(self.count): pass  #! range over a value of the state | guard the body
-    """,
     """
     x = self.count + 999999999
     self.count = x * x * x * x  #! a number here may pass 2^62 | give variables smaller ranges
@@ -193,14 +140,6 @@ IN_BODIES = [
     @rule(i=Node)
     def go(self, i):
         self.count = self.f(i)
-    """,
-    """
-    def f(self, a, b=2):  #! f has optional, keyword-only or collected parameters
-        pass
-
-    @rule(i=Node)
-    def go(self, i):
-        self.f(i)
     """,
     """
     def f(self, a):
@@ -362,11 +301,12 @@ def test_in_a_model(snippet: str) -> None:
 
 def test_all_constructs_are_named_at_once() -> None:
     with pytest.raises(ModelMistake) as caught:
-        load(rule("x = [1]\nwhile x: pass\nself.foo = 1"))
+        load(rule("import os\nwith os: pass\nself.foo = 1"))
     text = str(caught.value)
-    assert "a list is not part" in text
+    assert "an import is not part" in text
     assert "also <snippet" in text
-    assert "a while loop is not part" in text
+    assert "with is not part" in text
+    assert "M has no foo" in text
 
 
 def test_the_mistakes_of_all_rules_are_named_at_once() -> None:
@@ -431,12 +371,12 @@ class OverPairs(conclave.Model):
 
     @conclave.rule
     def up(self) -> None:
-        self.x = sum(a * b for a, b in PAIRS)
+        self.x = sum(a * b for a, b, c in PAIRS)
 
 
 def test_a_generator_has_a_place() -> None:
-    with pytest.raises(ModelMistake, match="a generator over pairs") as caught:
+    with pytest.raises(ModelMistake, match="a tuple of 2 cannot be taken apart into 3 names") as caught:
         compile_model(OverPairs())
     place = caught.value.position
     assert place is not None
-    assert linecache.getline(place.file, place.line)[place.column - 1 :].startswith("a, b in PAIRS")
+    assert linecache.getline(place.file, place.line)[place.column - 1 :].startswith("a, b, c in PAIRS")

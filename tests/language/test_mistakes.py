@@ -36,9 +36,8 @@ IN_BODIES = [
     "x = Var(Optional(Optional(Node)))  #! Optional(Optional(...)) has two kinds of None | an Enum or a Record",
     "x = Map(Node, Node | Status)  #! a type may be joined with None alone | one Enum for all values",
     "X = Record()  #! a Record without fields | Record(kind=Kind)",
-    "x = Set(Record(a=Range(9), b=Range(9)))  #! a Set over 81 possible elements | for each value of one field",
+    "x = Set(Record(a=Range(200), b=Range(200)))  #! a Set over 40000 possible elements | use a Bag",
     "x = Set(Set(Node))  #! a Set of Set(Range(0, 3)), which is not a simple type | or a Bag",
-    "x = Set(Range(100))  #! a Set over 100 possible elements; at most 62 | Map(domain, Bool)",
     "x = Fifo(capacity=2)  #! Fifo(...): missing a required argument: 'of' | write Fifo(Node), or",
     "x = Range()  #! Range(...): missing a required argument | write Range(8)",
     "x = Map(Node, Status, init=3)  #! Map(...): got an unexpected keyword argument 'init' | initial=",
@@ -48,7 +47,7 @@ IN_BODIES = [
     "x = Bag(Map(Range(40), Range(4)), most=2)  #! takes 80 bits a value; at most | carry less",
     "x = Bag(Map(Range(31), Range(4)), most=2)  #! takes 62 bits a value; at most 61 fit here | carry less",
     "x = Network(Node, carries=Map(Range(31), Range(4)), order=ANY)  #! takes 62 bits a value; at most 61 | carry",
-    "x = Fifo(Fifo(Node, capacity=2), capacity=2)  #! holds a Fifo, which cannot be copied | carry less",
+    "x = Fifo(Fifo(Node, capacity=40), capacity=2)  #! at most 62 fit here | carry less",
     # Parameters in the body of the class.
     "x = Var(Range(3 if n > 2 else 4))  #! (n > 2) has no truth value here | lambda m: ... m.n ...",
     "x = Var(Range(3 if n == 2 else 4))  #! (n == 2) has no truth value here | lambda m: ... m.n ...",
@@ -72,7 +71,6 @@ IN_BODIES = [
     "links = Network(Node, carries=Node, losses=-2)  #! losses=-2 of a Network | at least 0",
     "links = Network(Node, carries=Node, order='fifo')  #! order='fifo' | order=FIFO or order=ANY",
     "links = Network(Map(Node, Bool), carries=Node)  #! the nodes of a Network are Map( | a Range or an Enum",
-    "links = Network(Node, carries=Fifo(Node, capacity=2))  #! holds a Fifo, which cannot be copied | carry less",
     """
     links = Network(Node, carries=Node, losses=1)
     links_losses_left = Var(Range(3))  #! links_losses_left is what the losses of links are counted in | another name

@@ -76,8 +76,8 @@ def test_records_are_made() -> None:
     assert len({made, make(a=0, b=2)}) == 1
     with pytest.raises(ModelFault, match="no field z"):
         make(z=1)
-    with pytest.raises(ModelFault, match="not part of the state"):
-        made.a = 1
+    made.a = 1
+    assert made == make(a=1, b=2)
     assert len(list(make)) == len(make) == 20
 
 

@@ -1,15 +1,24 @@
-"""Symbolic execution of a model's Python: attributes, of the model, of values, of classes and modules."""
+"""Attributes: of the model, of values, of classes and modules."""
 
 from __future__ import annotations
 
-import ast
 import inspect
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
+from functools import cached_property
+from operator import attrgetter
 from types import FunctionType
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
-from conclave.compiler import calls, operations, subscripts
+from conclave.compiler import parts
+from conclave.compiler.conversion import member_number
+from conclave.compiler.evaluator import Evaluator
+from conclave.compiler.methods import method_of, methods_of
+from conclave.compiler.records import no_field
 from conclave.compiler.symbolic_values import (
+    Alias,
+    Box,
+    Cases,
+    Display,
     Method,
     NetworkReference,
     Place,
@@ -17,112 +26,116 @@ from conclave.compiler.symbolic_values import (
     Static,
     Value,
     describe,
-    field_of,
     from_plain,
     integer,
-    is_set_display,
+    is_instance_type,
+    is_of,
 )
+from conclave.compiler.tabulation import tabulated
+from conclave.frontend.core import Node
 from conclave.language import types
 from conclave.language.counters import counters_in
+from conclave.language.data_types import ClassType, field_names
 from conclave.language.domains import Domain
 from conclave.language.model import Model, nearest
 from conclave.language.params import Parameter
 from conclave.language.party import OneParty
 
-if TYPE_CHECKING:
-    from conclave.compiler.evaluate import Evaluator, Frame
-
 _OF_MODEL = ("disconnect", "is_up", "forget_party", "wake_party")
 """What a model may ask of the class that all are derived from."""
 
-_CHANGES = ("append", "extend", "insert", "pop", "remove", "clear", "add", "discard", "update", "setdefault")
-"""What changes the lists, sets and dicts of Python."""
+_ABSENT = object()
 
 
-def attribute(run: Evaluator, node: ast.Attribute, frame: Frame) -> Any:
-    """What an attribute stands for: of the model, of a value, of a class or a module."""
-    base = run.evaluate(node.value, frame)
-    name = node.attr
-    if isinstance(base, SelfReference):
-        return _of_self(run, base, name, node, frame)
-    if isinstance(base, NetworkReference):
+def attribute(run: Evaluator, base: Any, name: str, node: Node) -> Any:
+    """What an attribute of something stands for."""
+    kind = type(base)
+    if kind is SelfReference:
+        return _of_self(run, base, name, node)
+    if kind is NetworkReference:
         return Method(name, base)
-    if isinstance(base, (Place, Value)):
-        base = run.present(base, f"None has no {name}", node, frame)
-        of = base.type
-        if isinstance(of, types.RecordType):
-            return _field(run, base, name, node, frame)
-        if isinstance(of, types.EnumType) and name == "value":
-            return _enum_value(run, run.rvalue(base), node, frame)
-        operations.refuse_unknown(run, base, name, node, frame)
-        return Method(name, base)
-    inside = base.value if isinstance(base, Static) else None
-    if inspect.ismodule(inside) and hasattr(inside, name):
-        return run.static(getattr(inside, name), node, frame)
-    if isinstance(inside, dict) and name == "get":
-        return Method(name, base)
-    if isinstance(inside, type) and hasattr(inside, name):
-        found = inspect.getattr_static(inside, name)
-        if isinstance(found, (staticmethod, classmethod, property)):
-            raise run.refuse(f"{ast.unparse(node)} in a model", "write a function at the top of the file", node, frame)
-        return run.static(getattr(inside, name), node, frame)
-    if name in _CHANGES:
-        subscripts.refuse_change(run, node.value, frame)
-    if is_set_display(base):
-        remedy = "a local set never changes: write s = s | {i}, or declare a variable, as in seen = Set(Node)"
-        raise run.refuse(f"{name} on a set that is not part of the state", remedy, node, frame)
-    raise run.refuse(f"{describe(base)} has no {name}", _remedy(inside), node, frame)
+    if kind is Static and not isinstance(base.value, str | None):
+        return _of_static(run, base, name, node)
+    if kind in (Place, Alias, Value) and is_instance_type(base.type):
+        base = run.rvalue(base, node)
+    if type(run.peek(base)) is Cases:
+        return run.each_object(base, lambda one: attribute(run, one, name, node), node)
+    base = run.present(base, f"None has no {name}", node)
+    content = run.peek(base)
+    if is_of(content, types.RecordType) and name in content.type.names:
+        whole = run.rvalue(base, node) if isinstance(base, Box) else base
+        return parts.field(run, whole, content.type.names.index(name), node)
+    cls = _class_of(content)
+    if isinstance(content, Display) and cls is not None and name in field_names(cls):
+        return run.rvalue(base, node).items[field_names(cls).index(name)]
+    if is_of(content, types.EnumType):
+        return _of_member(run, run.rvalue(base, node), name, node)
+    if cls is not None and name not in methods_of(content):
+        found = inspect.getattr_static(cls, name, _ABSENT)
+        if found is _ABSENT:
+            raise no_field(run, cls.__name__, name, field_names(cls), node)
+        return _computed(run, _of_class(run, found, name, run.held(base, node), cls, node), node)
+    if is_of(content, types.RecordType) and name != "copy":
+        raise no_field(run, "a record", name, content.type.names, node)
+    return method_of(run, run.rvalue(base, node) if is_of(base, types.ScalarType) else base, name, node)
 
 
-def _remedy(inside: Any) -> str:
-    """What to write in place of an attribute that there is not."""
-    known = [name for name in dir(inside) if not name.startswith("_")] if isinstance(inside, type) else []
-    return f"it has {', '.join(known[:9])}" if known else "a model uses the language alone (conclave help language)"
+def _class_of(value: Any) -> Any:
+    """The dataclass or named tuple that a value is an instance of; None if there is none."""
+    if isinstance(value, Display):
+        return value.cls if value.kind != "dict" else None
+    return value.type.cls if is_of(value, ClassType) else None
 
 
-def _field(run: Evaluator, base: Place | Value, name: str, node: ast.AST, frame: Frame) -> Place | Value:
-    of = base.type
-    assert isinstance(of, types.RecordType)
-    if name not in of.names:
-        raise run.refuse(
-            f"a record has no field {name}{nearest(name, of.names)}",
-            f"its fields are {', '.join(of.names)}",
-            node,
-            frame,
-        )
-    k = of.names.index(name)
-    if isinstance(base, Value):
-        return field_of(base, k)
-    return base.part(of.types[k], of.starts[k], f"{base.text}.{name}")
-
-
-def _enum_value(run: Evaluator, base: Value, node: ast.AST, frame: Frame) -> Value:
-    """``.value`` of an enum member."""
-    of = base.type
+def _of_member(run: Evaluator, member: Value, name: str, node: Node) -> Any:
+    """An attribute of a member of an enum."""
+    of = member.type
     assert isinstance(of, types.EnumType)
-    numbers = [member.value for member in of.members]
-    if not all(isinstance(number, int) and not isinstance(number, bool) for number in numbers):
-        raise run.refuse(f"the value of a {of}, which is no number", "compare members: == or in", node, frame)
-    return integer(run.terms.pick(base.leaf, [run.terms.int(number) for number in numbers]))
+    if name == "value" and all(type(one.value) is int for one in of.members):
+        return integer(member_number(run.terms, member))
+    found = inspect.getattr_static(of.of, name, None)
+    if isinstance(found, FunctionType | property):
+        return _computed(run, _of_class(run, found, name, member, of.of, node), node)
+    if all(hasattr(one, name) and not callable(getattr(one, name)) for one in of.members):
+        return tabulated(run, attrgetter(name), [member], node)
+    return method_of(run, member, name, node)
 
 
-def _of_self(run: Evaluator, base: SelfReference, name: str, node: ast.AST, frame: Frame) -> Any:
+def _of_static(run: Evaluator, base: Static, name: str, node: Node) -> Any:
+    inside = base.value
+    is_fixed = inspect.ismodule(inside) or isinstance(inside, type) or type(inside).__module__ == "logging"
+    if not is_fixed or not hasattr(inside, name):
+        known = [name for name in dir(inside) if not name.startswith("_")] if isinstance(inside, type) else []
+        remedy = (
+            f"it has {', '.join(known[:9])}" if known else "a model uses the language alone (conclave help language)"
+        )
+        raise run.refuse(f"{describe(base)} has no {name}", remedy, node)
+    found = inspect.getattr_static(inside, name, None)
+    if isinstance(found, classmethod):
+        return Method(name, base, found.__func__)
+    return run.static(getattr(inside, name), node)
+
+
+def _of_self(run: Evaluator, base: SelfReference, name: str, node: Node) -> Any:
     """An attribute of the model, or, for ``super()``, of one of the classes after ``base.after``."""
     known, key = run.context.cells.members, (name, base.after)
     if key not in known:
-        known[key] = _member(run, base, name, node, frame)
-    found = known[key]
-    return calls.inline(run, found.getter, [], {}, node, frame) if isinstance(found, Property) else found
+        known[key] = _member(run, base, name, node)
+    return _computed(run, known[key], node)
 
 
 @dataclass(frozen=True)
 class Property:
-    """A property of the model's class, which is computed whenever it is read."""
+    """A property of a class, which is computed whenever it is read."""
 
     getter: Method
 
 
-def _member(run: Evaluator, base: SelfReference, name: str, node: ast.AST, frame: Frame) -> Any:
+def _computed(run: Evaluator, found: Any, node: Node) -> Any:
+    return run.apply(found.getter, [], {}, node) if type(found) is Property else found
+
+
+def _member(run: Evaluator, base: SelfReference, name: str, node: Node) -> Any:
     """What an attribute of the model stands for, wherever it is read."""
     model, places = run.model, run.context.cells.places
     classes = type(model).__mro__
@@ -137,34 +150,59 @@ def _member(run: Evaluator, base: SelfReference, name: str, node: ast.AST, frame
                 of = model._resolve(value)
                 if counters_in(of) and not isinstance(of, types.RecordType):
                     problem = f"{name} holds unbounded counters, which cannot be listed"
-                    raise run.refuse(problem, "compare the values that nodes have", node, frame)
+                    raise run.refuse(problem, "compare the values that nodes have", node)
                 return Static(of)
             if isinstance(value, (Domain, Parameter)):
                 break
-            return _undeclared(run, value, name, owner, node, frame)
+            if owner is Model and name not in _OF_MODEL:
+                raise run.refuse(f"self.{name} belongs to the tool", "a model has its own variables only", node)
+            return _of_class(run, value, name, SelfReference(), type(model), node)
     if name in model.networks:
         return NetworkReference(name)
     if name in places:
         return places[name]
     if name in model.parameters:
-        return from_plain(run.terms, model.parameters[name])
+        return run.static(model.parameters[name], node)
     known = [*places, *model.parameters, *(n for n in dir(type(model)) if n[0] != "_")]
-    raise run.refuse(
-        f"{type(model).__name__} has no {name}{nearest(name, known)}",
-        "declare it in the body of the class",
-        node,
-        frame,
-    )
+    problem = f"{type(model).__name__} has no {name}{nearest(name, known)}"
+    raise run.refuse(problem, "declare it in the body of the class", node)
 
 
-def _undeclared(run: Evaluator, value: Any, name: str, owner: type, node: ast.AST, frame: Frame) -> Any:
-    """Something in the body of a class that is no declaration."""
-    if owner is Model and name not in _OF_MODEL:
-        raise run.refuse(f"self.{name} belongs to the tool", "a model has its own variables only", node, frame)
+def _of_class(run: Evaluator, value: Any, name: str, instance: Any, cls: type, node: Node) -> Any:
+    """Something in the body of a class, as an instance has it."""
     if isinstance(value, staticmethod):
         return Static(value.__func__)
+    if isinstance(value, classmethod):
+        return Method(name, Static(cls), value.__func__)
+    if isinstance(value, cached_property):
+        raise run.refuse(f"{name} is cached, but states change", "write @property", node)
     if isinstance(value, property) and isinstance(value.fget, FunctionType):
-        return Property(Method(name, SelfReference(), value.fget))
+        return Property(Method(name, instance, value.fget))
     if isinstance(value, FunctionType):
-        return Method(name, SelfReference(), value)
-    return run.static(value, node, frame)
+        return Method(name, instance, value)
+    return run.static(value, node)
+
+
+def assign_attribute(run: Evaluator, base: Any, name: str, value: Any, node: Node) -> None:
+    """``base.name = value``, for all but the model itself."""
+    base = run.present(base, f"None has no {name}", node)
+    content = run.peek(base)
+    if not is_of(content, types.RecordType) and _class_of(content) is None:
+        raise run.refuse(
+            f"an assignment to {node.text}, which is not part of the state", "assign to a variable through self", node
+        )
+    if not isinstance(content, Display) and is_instance_type(content.type):
+        base = run.rvalue(base, node)
+    target = run.changeable(base, node)
+    names = field_names(content.cls) if isinstance(content, Display) else content.type.names
+    if name not in names:
+        raise no_field(run, describe(base), name, names, node)
+    k = names.index(name)
+    if isinstance(target, Place):
+        run.write(parts.field(run, target, k, node), value, node, in_place=False)
+    elif isinstance(content, Display):
+        run.write(target, replace(content, items=(*content.items[:k], value, *content.items[k + 1 :])), node)
+    else:
+        of, leaves = content
+        part = run.stored(value, of.types[k], node).leaves
+        run.write(target, Value(of, (*leaves[: of.starts[k]], *part, *leaves[of.starts[k + 1] :])), node)

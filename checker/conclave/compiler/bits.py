@@ -2,16 +2,14 @@
 
 from __future__ import annotations
 
-import ast
-
 from conclave.compiler.expr import Expr, Terms, TooLarge
 
 MOST_SHIFT = 61
 
 
-def bitwise(terms: Terms, op: ast.operator, a: Expr, b: Expr) -> Expr:
+def bitwise(terms: Terms, op: str, a: Expr, b: Expr) -> Expr:
     """``a & b``, ``a | b`` or ``a ^ b``. Back ends have these for numbers that are not negative only."""
-    operation = {ast.BitAnd: terms.bitand, ast.BitOr: terms.bitor, ast.BitXor: terms.bitxor}[type(op)]
+    operation = {"&": terms.bitand, "|": terms.bitor, "^": terms.bitxor}[op]
     if a.low >= 0 and b.low >= 0:
         return operation(a, b)
     width = 1 + max(bound.bit_length() for one in (a, b) for bound in (one.low, one.high))
@@ -22,7 +20,7 @@ def bitwise(terms: Terms, op: ast.operator, a: Expr, b: Expr) -> Expr:
     is_negative = terms.le(terms.int(half), found)
     found = terms.narrow(terms.ite(is_negative, terms.sub(found, terms.int(2 * half)), found), -half, half - 1)
     masks = [one.high for one in (a, b) if one.low >= 0]
-    return terms.narrow(found, 0, masks[0]) if masks and isinstance(op, ast.BitAnd) else found
+    return terms.narrow(found, 0, masks[0]) if masks and op == "&" else found
 
 
 def _wrapped(terms: Terms, a: Expr, width: int) -> Expr:
@@ -34,10 +32,10 @@ def _wrapped(terms: Terms, a: Expr, width: int) -> Expr:
     return terms.narrow(terms.ite(is_negative, terms.add(a, terms.int(most + 1)), a), 0, most)
 
 
-def shifted(terms: Terms, op: ast.operator, a: Expr, by: Expr) -> Expr:
+def shifted(terms: Terms, op: str, a: Expr, by: Expr) -> Expr:
     """``a << by`` or ``a >> by``, for a count that is not negative."""
     by = terms.narrow(by, 0, max(by.high, 0))
     if by.high > MOST_SHIFT:
         raise TooLarge
     power = terms.bit(by)
-    return terms.mul(a, power) if isinstance(op, ast.LShift) else terms.floordiv(a, power)
+    return terms.mul(a, power) if op == "<<" else terms.floordiv(a, power)

@@ -2,44 +2,37 @@
 
 from __future__ import annotations
 
-import ast
-import linecache
-import sys
 from collections.abc import Callable, Iterable, Iterator
 from contextlib import contextmanager
 from pathlib import Path
 from typing import Any
 
 from conclave.base.errors import ModelMistake
-from conclave.compiler.names import functions_used, names_refused
-from conclave.compiler.subset import constructs_refused
 from conclave.compiler.system import TransitionSystem
-from conclave.frontend.source import body_of, expression_at, place_of, source_of
+from conclave.frontend.class_body import defined_twice, never_called
+from conclave.frontend.lowering import lower
+from conclave.frontend.names import functions_used, names_refused
+from conclave.frontend.source import expression_at, source_of
 from conclave.language.crashes import Crashes
 from conclave.language.model import Action, Model
 from conclave.language.rules import when, within
 from conclave.language.source_places import is_environment, is_tool, place_of_class
 
+MOST_MISTAKES = 50
+"""So many are shown at once."""
 
-def check_source(model: Model) -> None:
-    """Look at the rules, invariants, initial conditions and ``is_alive`` of a model; see ``check_functions``."""
+
+def mistakes_in_source(model: Model) -> list[ModelMistake]:
+    """What is wrong with the class, its rules, invariants, initial conditions and ``is_alive``; see ``mistakes_in``."""
     functions = [rule.function for rule in model.rules if rule.action is Action.METHOD and rule.function]
     names = (*model.invariant_names, *model.initial_names, "is_alive")
     functions += [getattr(type(model), name) for name in names if hasattr(type(model), name)]
-    for cls in type(model).__mro__:
-        if cls not in (object, Model):
-            for mistake in defined_twice(cls):
-                raise mistake
-    for mistake in never_called(type(model)):
-        raise mistake
-    check_functions(model, functions)
+    twice = [one for cls in type(model).__mro__ if cls not in (object, Model) for one in defined_twice(cls)]
+    return [*twice, *never_called(type(model)), *mistakes_in(model, functions)]
 
 
-def check_functions(model: Model, functions: Iterable[Callable[..., Any]]) -> None:
-    """Look at functions of the model, and at whatever functions they call.
-
-    Raises ``ModelMistake`` for the first thing that the language does not have, naming up to ten.
-    """
+def mistakes_in(model: Model, functions: Iterable[Callable[..., Any]]) -> list[ModelMistake]:
+    """What the language does not have in functions of the model, and in whatever functions they call."""
     waiting = [(function, True) for function in functions]
     seen: set[Callable[..., Any]] = {when, within}
     found: list[ModelMistake] = []
@@ -51,19 +44,22 @@ def check_functions(model: Model, functions: Iterable[Callable[..., Any]]) -> No
         mistakes, further = _look_at(function, is_method, model)
         found.extend(mistakes)
         waiting.extend(further)
-    if found:
-        raise all_in_one(found)
+    return found
 
 
 def _look_at(
     function: Callable[..., Any], is_method: bool, model: Model
 ) -> tuple[list[ModelMistake], list[tuple[Callable[..., Any], bool]]]:
     """What is wrong with one function, and the functions that it calls."""
-    source = source_of(function)
-    if is_tool(source.file):
-        return [], []
-    mistakes = list(constructs_refused(source)) or list(names_refused(source, model, is_method))
-    return mistakes, list(functions_used(source, model, is_method))
+    try:
+        if is_tool(source_of(function).file):
+            return [], []
+    except ModelMistake as mistake:
+        return [mistake], []
+    lowered = lower(function)
+    mistakes = [*lowered.refusals, *names_refused(lowered, model, is_method)]
+    mistakes.sort(key=lambda one: (one.position.line, one.position.column) if one.position else (0, 0))
+    return mistakes, list(functions_used(lowered, model, is_method))
 
 
 @contextmanager
@@ -81,91 +77,17 @@ def belongs_to(model: Model) -> Iterator[None]:
 
 
 def all_in_one(mistakes: Iterable[ModelMistake]) -> ModelMistake:
-    """The first mistake, the others listed below it, each once."""
-    first, *others = {mistake.text(): mistake for mistake in mistakes}.values()
+    """The first mistake, the others listed below it, one for each place."""
+    by_place: dict[Any, ModelMistake] = {}
+    for mistake in mistakes:
+        by_place.setdefault(mistake.position or mistake.problem, mistake)
+    first, *others = by_place.values()
     if not others:
         return first
-    also = [f"also {mistake.text()}" for mistake in others[:9]]
-    if len(others) > 9:
-        also.append(f"and {len(others) - 9} more")
+    also = [f"also {mistake.text()}" for mistake in others[: MOST_MISTAKES - 1]]
+    if len(others) >= MOST_MISTAKES:
+        also.append(f"and {len(others) + 1 - MOST_MISTAKES} more")
     return ModelMistake(first.problem, "\n    ".join([first.remedy, *also]), first.position)
-
-
-def defined_twice(cls: type) -> Iterator[ModelMistake]:
-    """Names that the body of a class gives a meaning to twice: the second one hides the first."""
-    body, file = body_of(cls)
-    seen: dict[str, int] = {}
-    for node in body:
-        names: list[str] = []
-        if isinstance(node, ast.FunctionDef) and not any(_is_accessor(d) for d in node.decorator_list):
-            names = [node.name]
-        elif isinstance(node, ast.Assign):
-            names = [target.id for target in node.targets if isinstance(target, ast.Name)]
-        elif isinstance(node, ast.AnnAssign) and node.value is not None and isinstance(node.target, ast.Name):
-            names = [node.target.id]
-        for name in names:
-            if name in seen:
-                yield ModelMistake(
-                    f"{name} is defined a second time in {cls.__name__}, which hides what it is in line {seen[name]}",
-                    "give one of the two another name",
-                    place_of(node, file),
-                )
-            seen[name] = node.lineno
-
-
-def never_called(model: type[Model]) -> Iterator[ModelMistake]:
-    """Methods that return nothing, as rules do, but are none."""
-    for node, file in _loose(model):
-        if not any(isinstance(inner, ast.Return) and inner.value for inner in ast.walk(node)):
-            yield ModelMistake(
-                f"{node.name} is no rule, and nothing calls it",
-                "write @rule(...) or @receive(...) above it, or remove it",
-                place_of(node, file),
-            )
-
-
-def never_asked(model: type[Model]) -> dict[str, str]:
-    """Methods that look like properties, but are none, each with what to do about it."""
-    return {
-        node.name.replace("_", " "): "nothing calls it; write @invariant above it if it is to hold"
-        for node, _ in _loose(model)
-        if len(node.args.args) == 1 and _returns_truth(node)
-    }
-
-
-def _returns_truth(node: ast.FunctionDef) -> bool:
-    """Whether a method returns truth values, as far as one sees that."""
-    if node.returns is not None:
-        return ast.unparse(node.returns) == "bool"
-    values = [inner.value for inner in ast.walk(node) if isinstance(inner, ast.Return)]
-    return bool(values) and all(
-        isinstance(value, ast.Compare | ast.BoolOp)
-        or (isinstance(value, ast.UnaryOp) and isinstance(value.op, ast.Not))
-        or (isinstance(value, ast.Call) and ast.unparse(value.func) in ("all", "any"))
-        for value in values
-    )
-
-
-def _loose(model: type[Model]) -> Iterator[tuple[ast.FunctionDef, str]]:
-    """Methods without a decorator that override nothing, and whose names occur nowhere else, with their file.
-
-    Only those in the module of the model: a base elsewhere may be there for others. What the file of the module says
-    counts, too, for a mutant that lacks a call: that is for properties to notice.
-    """
-    bodies = [(cls, *body_of(cls)) for cls in model.__mro__ if cls not in (object, Model)]
-    files = {file for _, _, file in bodies} | {getattr(sys.modules.get(model.__module__), "__file__", None) or ""}
-    text = "".join(line for file in files for line in linecache.getlines(file))
-    for cls, body, file in bodies:
-        for node in body if cls.__module__ == model.__module__ else ():
-            if not isinstance(node, ast.FunctionDef) or node.decorator_list or f".{node.name}" in text:
-                continue
-            if sum(node.name in vars(base) for base in model.__mro__) == 1:
-                yield node, file
-
-
-def _is_accessor(decorator: ast.expr) -> bool:
-    """Whether a decorator adds to what the name means already: ``@x.setter``, ``@overload``."""
-    return isinstance(decorator, ast.Attribute) or (isinstance(decorator, ast.Name) and decorator.id == "overload")
 
 
 def check_somebody_is_up(system: TransitionSystem) -> None:

@@ -2,15 +2,18 @@
 
 from __future__ import annotations
 
-import ast
-from typing import TYPE_CHECKING, Any
+import math
+import operator
+from typing import Any
 
-from conclave.compiler import iteration
-from conclave.compiler.conversion import set_type
+from conclave.compiler.conversion import Conversion, count_of, elements_of, has_bit, is_int_enum, places_of, set_type
 from conclave.compiler.counters import compared, is_counter
-from conclave.compiler.expr import Expr, Kind
-from conclave.compiler.sets import masks
+from conclave.compiler.evaluator import Evaluator
+from conclave.compiler.expr import Expr
+from conclave.compiler.sequences import dense
 from conclave.compiler.symbolic_values import (
+    Alias,
+    Cases,
     Display,
     MadeSet,
     Static,
@@ -18,225 +21,345 @@ from conclave.compiler.symbolic_values import (
     describe,
     field_of,
     from_plain,
+    is_dict,
     is_none,
+    is_of,
+    is_sequence,
     is_set,
     is_set_display,
+    opened,
     place_in_type,
     unwrap,
 )
+from conclave.compiler.tabulation import is_fraction, possible_values, tabulated
+from conclave.frontend.core import Node
 from conclave.language import types
+from conclave.language.data_types import ClassType, LiteralType, WideSetType
 
-if TYPE_CHECKING:
-    from conclave.compiler.evaluate import Evaluator, Frame
+Entries = list[tuple[Any, Expr]]
+"""Items, each with whether it is there."""
 
 
-def compare(run: Evaluator, op: ast.cmpop, a: Any, b: Any, node: ast.AST, frame: Frame) -> Expr:
-    """The truth of a comparison of two values."""
+def compare(run: Evaluator, relation: str, a: Any, b: Any, node: Node) -> Expr:
+    """The truth of a comparison other than ``in``."""
+    if relation == "is":
+        return _identical(run, a, b, node)
+    if relation == "==":
+        return equal(run, a, b, node)
+    return less(run, *((b, a) if relation[0] == ">" else (a, b)), len(relation) == 1, node)
+
+
+def entries_of(run: Evaluator, value: Any) -> Entries:
+    """The items of a display, or the elements of a set, bag or queue."""
+    if isinstance(value, Display):
+        return value.entries(run.terms)
+    if not isinstance(value.type, types.SetType):
+        run.context.look_inside(value)
+    return elements_of(run.terms, value)
+
+
+def _identical(run: Evaluator, a: Any, b: Any, node: Node) -> Expr:
+    """``is``, for what Python has once each: None, truth values, members of enums, and classes."""
+    if isinstance(a, Alias) and is_none(b):  # no change in place makes a difference to that
+        a = run.aliases.shown(a, node)
+    a, b = run.rvalue(a, node), run.rvalue(b, node)
+    if isinstance(a, Cases) or isinstance(b, Cases):
+        return run.holds_of(a, lambda x: run.holds_of(b, lambda y: _identical(run, x, y, node), node), node)
+    if is_none(a) or is_none(b) or all(isinstance(one, Static) and isinstance(one.value, type) for one in (a, b)):
+        return equal(run, a, b, node)
+    of, other = (_bare(one) for one in (a, b))
+    if isinstance(of, types.EnumType | types.BoolType) and of == other:
+        return equal(run, a, b, node)
+    if types.BoolType() in (of, other):
+        return run.terms.false
+    raise run.refuse("is between values", "write ==", node)
+
+
+def _bare(value: Any) -> types.Type | None:
+    """The type of a value, None aside."""
+    of = value.type if isinstance(value, Value) else None
+    return of.of if isinstance(of, types.OptionalType) else of
+
+
+def is_string(value: Any) -> bool:
+    """Whether a value is a string, if it is not None."""
+    of = _bare(value)
+    if isinstance(value, Static):
+        return isinstance(value.value, str)
+    return isinstance(of, LiteralType) or (isinstance(of, types.EnumType) and issubclass(of.of, str))
+
+
+# Order.
+
+
+def less(run: Evaluator, a: Any, b: Any, strict: bool, node: Node) -> Expr:
+    """Whether ``a`` is less than ``b`` (or equal, unless ``strict``); sets are ordered by inclusion."""
     terms = run.terms
-    if isinstance(op, (ast.In, ast.NotIn)):
-        inside = contains(run, b, a, node, frame)
-        return terms.not_(inside) if isinstance(op, ast.NotIn) else inside
-    if isinstance(op, (ast.Is, ast.IsNot)) and not (is_none(a) or is_none(b) or _are_members(a, b)):
-        raise run.refuse("is between values", "write ==", node, frame)
-    if isinstance(op, (ast.Eq, ast.Is)):
-        return equal(run, a, b, node, frame)
-    if isinstance(op, (ast.NotEq, ast.IsNot)):
-        return terms.not_(equal(run, a, b, node, frame))
-    if isinstance(op, (ast.Gt, ast.GtE)):
-        a, b = b, a
-    return less(run, a, b, isinstance(op, (ast.Lt, ast.Gt)), node, frame)
-
-
-def _are_members(a: Any, b: Any) -> bool:
-    """Whether both are members of one enum (or None): these Python has once each."""
-    found = []
-    for value in (a, b):
-        of = value.type if isinstance(value, Value) else None
-        found.append(of.of if isinstance(of, types.OptionalType) else of)
-    return isinstance(found[0], types.EnumType) and found[0] == found[1]
-
-
-def less(run: Evaluator, a: Any, b: Any, strict: bool, node: ast.AST, frame: Frame) -> Expr:
-    """Whether ``a`` is less than ``b`` (or equal, unless ``strict``): numbers, tuples of them, sets by inclusion."""
-    terms = run.terms
-    a, b = run.whole(a, node, frame), run.whole(b, node, frame)
-    if is_set(a) or is_set(b):
-        _, x, y = masks(run, a, b, node, frame)
-        below = terms.eq(terms.bitand(x, y), x)
-        return terms.and_(below, terms.not_(terms.eq(x, y))) if strict else below
-    for one in (a, b):
-        if isinstance(one, Value) and isinstance(one.type, types.EnumType):
-            raise run.refuse("enum members have no order", "compare with ==, in (A, B), or their .value", node, frame)
-    if isinstance(a, Display) and isinstance(b, Display) and not a.is_set and not b.is_set:
-        return _less_tuple(run, a.items, b.items, strict, node, frame)
+    a, b = run.whole(run.rvalue(a, node), node), run.whole(run.rvalue(b, node), node)
+    if not (is_of(a, types.IntType) and is_of(b, types.IntType)):
+        found = _less_other(run, a, b, strict, node)
+        if found is not None:
+            return found
     if is_counter(a) or is_counter(b):
-        x, y = compared(run, a, b, node, frame)
+        x, y = compared(run, a, b, node)
     else:
-        x, y = run.number(a, node, frame), run.number(b, node, frame)
+        x, y = run.number(a, node), run.number(b, node)
     return terms.lt(x, y) if strict else terms.le(x, y)
 
 
-def _less_tuple(
-    run: Evaluator, a: tuple[Any, ...], b: tuple[Any, ...], strict: bool, node: ast.AST, frame: Frame
-) -> Expr:
-    """Python's order of tuples: the first elements that differ decide."""
+def _less_other(run: Evaluator, a: Any, b: Any, strict: bool, node: Node) -> Expr | None:
+    """The same for all but whole numbers; None for those."""
+    terms = run.terms
+    if isinstance(a, Cases) or isinstance(b, Cases):
+        return run.holds_of(a, lambda x: run.holds_of(b, lambda y: less(run, x, y, strict, node), node), node)
+    if is_set(a) and is_set(b):
+        return included(run, a, b, strict, node)
+    if is_fraction(a) != is_fraction(b):
+        return _beside_fraction(run, a, b, strict, node)
+    if is_fraction(a) or (is_string(a) and is_string(b)):
+        return run.truth(tabulated(run, operator.lt if strict else operator.le, [a, b], node), node)
+    a, b = (opened(terms, one) if is_of(one, ClassType) else one for one in (a, b))
+    are_records = all(isinstance(one, Display) and one.kind == "record" for one in (a, b))
+    if are_records and (a.cls is not b.cls or not a.cls.__dataclass_params__.order):
+        raise run.fails(
+            f"{describe(a)} and {describe(b)} have no order", "compare fields, or declare @dataclass(order=True)", node
+        )
+    if are_records or (is_sequence(a) and is_sequence(b)):
+        if isinstance(a, Display) and isinstance(b, Display) and a.kind != b.kind:
+            raise run.fails("a list and a tuple have no order", "make both tuples: tuple(...)", node)
+        return _less_sequence(run, _in_order(run, a, node), _in_order(run, b, node), strict, node)
+    if any(isinstance(of := _bare(one), types.EnumType) and not is_int_enum(of) for one in (a, b)):
+        raise run.refuse("enum members have no order", "derive the enum from IntEnum, or compare their .value", node)
+    return None
+
+
+def _beside_fraction(run: Evaluator, a: Any, b: Any, strict: bool, node: Node) -> Expr:
+    """A whole number compared with a float is compared with the nearest whole number that gives the same."""
+    terms, is_left = run.terms, is_fraction(a)
+    fraction, number = (a.value, run.number(b, node)) if is_left else (b.value, run.number(a, node))
+    if not number.low <= fraction <= number.high:
+        return terms.bool(fraction < number.low if is_left else number.high < fraction)
+    whole = terms.int(math.floor(fraction) if is_left == strict else math.ceil(fraction))
+    x, y = (whole, number) if is_left else (number, whole)
+    return terms.lt(x, y) if strict else terms.le(x, y)
+
+
+def _in_order(run: Evaluator, value: Any, node: Node) -> Entries:
+    """The items of a sequence, place by place."""
+    return dense(run, value, node) if isinstance(value, Display) else entries_of(run, value)
+
+
+def _less_sequence(run: Evaluator, a: Entries, b: Entries, strict: bool, node: Node) -> Expr:
+    """Python's order of sequences: the first elements that differ decide."""
     terms = run.terms
     found, alike = terms.false, terms.true
-    for x, y in zip(a, b, strict=False):
-        same = equal(run, x, y, node, frame)
+    for (x, here), (y, there) in zip(a, b, strict=False):
+        same = terms.or_(terms.not_(terms.and_(here, there)), equal(run, x, y, node))
         decides = terms.and_(alike, terms.not_(same))
         if decides is not terms.false:
-            below = run.under(decides, lambda x=x, y=y: less(run, x, y, True, node, frame))  # type: ignore[misc]
+            below = run.under(decides, lambda x=x, y=y: less(run, x, y, True, node))  # type: ignore[misc]
             found = terms.or_(found, terms.and_(decides, below))
         alike = terms.and_(alike, same)
-    at_end = len(a) < len(b) if strict else len(a) <= len(b)
-    return terms.or_(found, terms.and_(alike, terms.bool(at_end)))
+    at_end = (terms.lt if strict else terms.le)(count_of(terms, a), count_of(terms, b))
+    return terms.or_(found, terms.and_(alike, at_end))
 
 
-def equal(run: Evaluator, a: Any, b: Any, node: ast.AST, frame: Frame) -> Expr:
-    """Whether two values are equal, as Python has it."""
-    terms = run.terms
-    if isinstance(b, Value) and not isinstance(a, Value):
-        a, b = b, a
-    if is_none(a):
-        return terms.bool(is_none(b))
-    if _are_loose(a, b) or _are_loose(b, a):  # two sets, of which one does not come from a variable
-        of = set_type(terms, a, b)
-        (x, fits_a), (y, fits_b) = run.fits(a, of), run.fits(b, of)
-        return terms.false if x is None or y is None else terms.and_(fits_a, fits_b, terms.eq(x.leaf, y.leaf))
-    if isinstance(a, Display) and isinstance(b, Display) and not a.is_set and not b.is_set:
-        if len(a.items) != len(b.items):
-            return terms.false
-        pairs = zip(a.items, b.items, strict=True)
-        return terms.and_(*(equal(run, x, y, node, frame) for x, y in pairs))
-    if not isinstance(a, Value):
-        if isinstance(a, Static) and isinstance(b, Static) and not isinstance(a.value, types.Type):
-            return terms.bool(bool(a.value == b.value))
-        raise _differ(run, a, b, node, frame)
-    if is_none(b):
-        if not isinstance(a.type, types.OptionalType):
-            return terms.false
-        return terms.not_(unwrap(terms, a)[1])
-    if isinstance(a.type, types.OptionalType):
-        inner, present = unwrap(terms, a)
-        if isinstance(b, Display):
-            return terms.and_(present, equal(run, inner, b, node, frame))
-    if isinstance(b, Display):
-        return _equal_display(run, a, b, node, frame)
-    return _equal_values(run, a, b, node, frame)
+def as_masks(run: Evaluator, a: Any, b: Any, node: Node) -> tuple[Value, Value] | None:
+    """Two sets as values of one type; None if one of them may have elements that this lacks."""
+    try:
+        of = set_type(run.terms, run.frozen(a, node), run.frozen(b, node))
+    except Conversion:
+        return None
+    (x, fits_a), (y, fits_b) = run.fits(a, of, node), run.fits(b, of, node)
+    return (x, y) if x is not None and y is not None and fits_a is fits_b is run.terms.true else None
 
 
-def _are_loose(a: Any, b: Any) -> bool:
-    return is_set(b) and (is_set_display(a) or (isinstance(a, Value) and isinstance(a.type, MadeSet)))
+def included(run: Evaluator, a: Any, b: Any, strict: bool, node: Node) -> Expr:
+    """Whether one set is a subset of another."""
+    terms, masks = run.terms, as_masks(run, a, b, node)
+    if masks is None or isinstance(masks[0].type, WideSetType):
+        below = terms.and_(
+            *(terms.or_(terms.not_(there), contains(run, b, one, node)) for one, there in entries_of(run, a))
+        )
+        return terms.and_(below, terms.not_(included(run, b, a, False, node))) if strict else below
+    x, y = (one.leaf for one in masks)
+    below = terms.eq(terms.bitand(x, y), x)
+    return terms.and_(below, terms.not_(terms.eq(x, y))) if strict else below
 
 
-def _equal_display(run: Evaluator, a: Value, b: Display, node: ast.AST, frame: Frame) -> Expr:
-    """Whether a set, bag or queue equals one that is written out."""
-    terms = run.terms
-    if isinstance(a.type, types.SetType) if b.is_set else isinstance(a.type, (types.BagType, types.MapType)):
-        if any(leaf.kind is Kind.FIFO for leaf in a.leaves):
-            raise run.refuse("queues compared", "compare their lengths or elements", node, frame)
-        if isinstance(a.type, types.BagType) and len(b.items) > a.type.most:
-            return terms.false
-        other, fits = run.fits(b, a.type)
-        if other is None:
-            return terms.false
-        return terms.and_(fits, *(terms.eq(x, y) for x, y in zip(a.leaves, other.leaves, strict=True)))
-    if isinstance(a.type, types.FifoType) and not b.is_set:
-        if len(b.items) > a.type.capacity:
-            return terms.false
-        same = [terms.eq(terms.length(a.leaf), terms.int(len(b.items)))]
-        for (element, _), item in zip(iteration.elements(run, a, node, frame), b.items, strict=False):
-            same.append(equal(run, element, item, node, frame))
-        return terms.and_(*same)
-    raise _differ(run, a, b, node, frame)
-
+# Equality.
 
 _PLAIN = (types.BoolType, types.IntType, types.EnumType)
 
 
-def _equal_values(run: Evaluator, a: Value, b: Any, node: ast.AST, frame: Frame) -> Expr:
+def equal(run: Evaluator, a: Any, b: Any, node: Node) -> Expr:
+    """Whether two values are equal, as Python has it."""
     terms = run.terms
-    if not isinstance(b, Value):
-        raise _differ(run, a, b, node, frame)
-    if isinstance(a.type, _PLAIN) and (a.type is b.type or a.type == b.type):  # as most are
-        return terms.eq(a.leaf, b.leaf)
+    a, b = run.rvalue(a, node), run.rvalue(b, node)
+    if type(a) is type(b) is Value and isinstance(a.type, _PLAIN) and (a.type is b.type or a.type == b.type):
+        return terms.eq(a.leaves[0], b.leaves[0])  # as most are
+    if isinstance(a, Cases) or isinstance(b, Cases):
+        return run.holds_of(a, lambda x: run.holds_of(b, lambda y: equal(run, x, y, node), node), node)
+    if is_none(a) or (isinstance(b, Value) and not isinstance(a, Value)):
+        a, b = b, a
+    if is_none(b):
+        return terms.not_(unwrap(terms, a)[1]) if is_of(a, types.OptionalType) else terms.bool(is_none(a))
     for x, y in ((a, b), (b, a)):
-        if isinstance(x.type, types.OptionalType):
+        if is_of(x, types.OptionalType):
             inner, present = unwrap(terms, x)
-            if isinstance(y.type, types.OptionalType):
+            if is_of(y, types.OptionalType):
                 other, also = unwrap(terms, y)
-                same = _equal_values(run, inner, other, node, frame)
+                same = equal(run, inner, other, node)
                 return terms.or_(terms.and_(present, also, same), terms.and_(terms.not_(present), terms.not_(also)))
-            return terms.and_(present, _equal_values(run, inner, y, node, frame))
-    if isinstance(a.type, types.FifoType) and isinstance(b.type, types.FifoType):
-        return _equal_queues(run, a, b, node, frame)
-    if any(leaf.kind is Kind.FIFO for leaf in (*a.leaves, *b.leaves)):
-        raise run.refuse("values with queues inside compared", "compare the queues one by one", node, frame)
-    if isinstance(a.type, types.CounterType) or isinstance(b.type, types.CounterType):
-        return terms.eq(*compared(run, a, b, node, frame))
-    if a.type == b.type or (isinstance(a.type, types.IntType) and isinstance(b.type, types.IntType)):
-        return terms.and_(*(terms.eq(x, y) for x, y in zip(a.leaves, b.leaves, strict=True)))
-    if isinstance(a.type, types.RecordType) and isinstance(b.type, types.RecordType) and a.type.names == b.type.names:
-        parts = range(len(a.type.names))
-        return terms.and_(*(_equal_values(run, field_of(a, k), field_of(b, k), node, frame) for k in parts))
-    raise run.refuse(f"{describe(a)} is never equal to {describe(b)}", _remedy(a, b), node, frame)
+            return terms.and_(present, equal(run, inner, y, node))
+    if is_set(a) and is_set(b):
+        masks = as_masks(run, a, b, node)
+        if masks is None:
+            return terms.and_(included(run, a, b, False, node), included(run, b, a, False, node))
+        return _same_leaves(run, *masks)
+    if isinstance(b, Value):
+        return _equal_values(run, a, b, node)
+    if isinstance(b, Display):
+        return _equal_display(run, a, b, node)
+    if isinstance(a, Static) and isinstance(b, Static) and not isinstance(a.value, types.Type):
+        return terms.bool(bool(a.value == b.value))
+    if is_fraction(b) and isinstance(a, Value):
+        return terms.and_(less(run, a, b, False, node), less(run, b, a, False, node))
+    if is_string(a) and is_string(b):
+        return _equal_strings(run, a, b, node)
+    raise _differ(run, a, b, node)
 
 
-def _equal_queues(run: Evaluator, a: Value, b: Value, node: ast.AST, frame: Frame) -> Expr:
-    """Whether two queues are as long, and equal place by place."""
+def _same_leaves(run: Evaluator, a: Value, b: Value) -> Expr:
+    return run.terms.and_(*(run.terms.eq(x, y) for x, y in zip(a.leaves, b.leaves, strict=True)))
+
+
+def _equal_strings(run: Evaluator, a: Value, b: Any, node: Node) -> Expr:
+    if isinstance(b, Static) and not any(one == b.value for one in a.type.values()):
+        listed = ", ".join(repr(str.__str__(one)) for one in a.type.values())
+        raise run.refuse(f"{describe(a)} is never equal to {describe(b)}", f"its strings are {listed}", node)
+    ours, theirs = possible_values(run, a, node), possible_values(run, b, node)
+    return run.terms.or_(*(run.terms.and_(here, there) for x, here in ours for y, there in theirs if x == y))
+
+
+def _equal_display(run: Evaluator, a: Any, b: Display, node: Node) -> Expr:
     terms = run.terms
-    same = [terms.eq(terms.length(a.leaf), terms.length(b.leaf))]
-    pairs = zip(iteration.elements(run, a, node, frame), iteration.elements(run, b, node, frame), strict=False)
-    for (x, there), (y, _) in pairs:
-        same.append(terms.or_(terms.not_(there), equal(run, x, y, node, frame)))
+    a = opened(terms, a) if is_of(a, ClassType) else a
+    if isinstance(a, Display) and (a.kind != b.kind or (a.kind == "record" and a.cls is not b.cls)):
+        return terms.false
+    if is_dict(a):
+        same = [terms.eq(count_of(terms, a.entries(terms)), count_of(terms, b.entries(terms)))]
+        same += [
+            terms.or_(terms.not_(there), among(run, pair, b.entries(terms), node)) for pair, there in a.entries(terms)
+        ]
+        return terms.and_(*same)
+    if isinstance(a, Display) or (is_sequence(a) and is_sequence(b)):
+        return _equal_sequences(run, a, b, node)
+    if is_of(a, (types.BagType, types.MapType)) and not is_set_display(b):
+        other, fits = run.fits(b, a.type, node)
+        return terms.false if other is None else terms.and_(fits, _equal_values(run, a, other, node))
+    raise _differ(run, a, b, node)
+
+
+def _equal_sequences(run: Evaluator, a: Any, b: Any, node: Node) -> Expr:
+    """Whether two sequences are as long, and equal place by place."""
+    terms = run.terms
+    x, y = (terms.length(one.leaf) if isinstance(one, Value) else count_of(terms, one.entries(terms)) for one in (a, b))
+    same = [terms.eq(x, y)]
+    if same[0] is terms.false:
+        return terms.false
+    for (one, there), (other, also) in zip(_in_order(run, a, node), _in_order(run, b, node), strict=False):
+        absent = terms.false if also is terms.true else terms.not_(there)
+        same.append(terms.or_(absent, equal(run, one, other, node)))
     return terms.and_(*same)
 
 
-def _remedy(*values: Value) -> str:
-    for value in values:
-        of = value.type.of if isinstance(value.type, types.OptionalType) else value.type
+def _equal_values(run: Evaluator, a: Value, b: Value, node: Node) -> Expr:
+    terms, of, other = run.terms, a.type, b.type
+    if isinstance(of, types.FifoType) and isinstance(other, types.FifoType):
+        return _equal_sequences(run, a, b, node)
+    if isinstance(of, types.CounterType) or isinstance(other, types.CounterType):
+        return terms.eq(*compared(run, a, b, node))
+    if (of == other and not of.holds_queue) or (isinstance(of, types.IntType) and isinstance(other, types.IntType)):
+        return _same_leaves(run, a, b)
+    if isinstance(of, ClassType) and isinstance(other, ClassType):
+        return equal(run, opened(terms, a), opened(terms, b), node)
+    if type(of) is types.RecordType and type(other) is types.RecordType and of.names == other.names:
+        return terms.and_(*(equal(run, field_of(a, k), field_of(b, k), node) for k in range(len(of.names))))
+    if isinstance(of, types.MapType) and of == other:
+        width = len(of.of.leaves)
+        parts = ([Value(of.of, one.leaves[k : k + width]) for one in (a, b)] for k in range(0, len(a.leaves), width))
+        return terms.and_(*(equal(run, x, y, node) for x, y in parts))
+    if all(isinstance(one, types.IntType) or is_int_enum(one) for one in (of, other)):
+        return terms.eq(run.number(a, node), run.number(b, node))
+    if is_string(a) and is_string(b):
+        return _equal_strings(run, a, b, node)
+    raise run.refuse(f"{describe(a)} is never equal to {describe(b)}", _remedy(a, b), node)
+
+
+def _remedy(*values: Any) -> str:
+    for of in map(_bare, values):
         if isinstance(of, types.EnumType):
             return f"compare with a member: {of}.{of.members[0].name}"
     return "compare values of one type"
 
 
-def _differ(run: Evaluator, a: Any, b: Any, node: ast.AST, frame: Frame) -> Exception:
+def _differ(run: Evaluator, a: Any, b: Any, node: Node) -> Exception:
     """Two things that cannot be compared."""
-    for one, other in ((a, b), (b, a)):
-        if isinstance(one, Static) and isinstance(one.value, str) and isinstance(other, Value):
-            return run.refuse(f"{describe(other)} compared with {describe(one)}", _remedy(other), node, frame)
-    return run.refuse(f"{describe(a)} compared with {describe(b)}", "compare values of one type", node, frame)
+    return run.refuse(f"{describe(a)} compared with {describe(b)}", _remedy(a, b), node)
 
 
-def contains(run: Evaluator, container: Any, element: Any, node: ast.AST, frame: Frame) -> Expr:
-    """Whether ``element`` is in a set, bag, queue, tuple, domain or range."""
+# Membership.
+
+
+def among(run: Evaluator, element: Any, entries: Entries, node: Node) -> Expr:
+    """Whether something is equal to one of those items that are there."""
+    return run.terms.or_(*hits(run, element, entries, node))
+
+
+def hits(run: Evaluator, element: Any, entries: Entries, node: Node) -> list[Expr]:
+    """For each item, whether it is there and equal to something."""
+    return [run.terms.and_(there, equal(run, element, item, node)) for item, there in entries]
+
+
+def contains(run: Evaluator, container: Any, element: Any, node: Node) -> Expr:
+    """Whether ``element`` is in a collection, domain or range."""
     terms = run.terms
-    if isinstance(container, Static):
-        inside = container.value
-        members = run.enum_of(container)
-        if members is not None:
-            inside = types.EnumType(members)
-        if isinstance(inside, types.Type) and inside.is_scalar:
-            return run.fits(element, inside)[1]
-        if isinstance(inside, (range, dict)):
-            items = [from_plain(terms, k) for k in inside]
-            return terms.or_(*(equal(run, element, item, node, frame) for item in items))
-    container = run.present(container, "in None", node, frame)
-    if isinstance(container, Display):
-        return terms.or_(*(equal(run, element, item, node, frame) for item in container.items))
-    if isinstance(container, Value):
-        of = container.type
-        if isinstance(of, types.SetType):
-            got, fits = run.fits(element, of.of)
-            if got is None:
-                raise run.refuse(f"{describe(element)} in a set of {of.of}", f"elements are of {of.of}", node, frame)
-            bit = terms.bit(place_in_type(terms, got))
-            return terms.and_(fits, terms.not_(terms.eq(terms.bitand(container.leaf, bit), terms.int(0))))
-        if isinstance(of, (types.BagType, types.FifoType)):
-            found = [
-                terms.and_(present, equal(run, element, item, node, frame))
-                for item, present in iteration.elements(run, container, node, frame)
-            ]
-            return terms.or_(*found)
-    raise run.refuse(f"in {describe(container)}", "use in with a Set, Bag, Fifo, tuple or domain", node, frame)
+    container = run.rvalue(run.present(container, "in None", node), node)
+    if isinstance(container, Cases):
+        return run.holds_of(container, lambda one: contains(run, one, element, node), node)
+    if is_string(container):
+        return run.truth(tabulated(run, operator.contains, [container, element], node), node)
+    inside = container.value if isinstance(container, Static) else None
+    if (members := run.enum_of(container)) is not None:
+        inside = types.EnumType(members)
+    if is_of(container, types.MapType):
+        inside = container.type.domain
+    if isinstance(inside, types.Type) and inside.is_scalar:
+        return run.fits(element, inside, node)[1]
+    if isinstance(inside, range):
+        return among(run, element, [(from_plain(terms, k), terms.true) for k in inside], node)
+    if is_dict(container):
+        return among(run, element, [(pair.items[0], there) for pair, there in container.entries(terms)], node)
+    if is_of(container, types.SetType):
+        return _in_set(run, container, element, node)
+    if is_of(container, (types.BagType, types.FifoType)) or (
+        isinstance(container, Display) and container.kind != "record"
+    ):
+        return among(run, element, entries_of(run, container), node)
+    raise run.refuse(f"in {describe(container)}", "use in with a collection, a range or a domain", node)
+
+
+def _in_set(run: Evaluator, container: Value, element: Any, node: Node) -> Expr:
+    terms, of = run.terms, container.type
+    assert isinstance(of, types.SetType)
+    got, fits = run.fits(element, of.of, node)
+    if got is None and (is_none(element) or isinstance(of, MadeSet)):
+        return among(run, element, entries_of(run, container), node)
+    if got is None:
+        raise run.refuse(f"{describe(element)} in a set of {of.of}", f"elements are of {of.of}", node)
+    if isinstance(of, WideSetType):
+        return terms.and_(
+            fits, terms.or_(*(terms.and_(is_it, container.leaves[k]) for k, is_it in places_of(terms, got)))
+        )
+    return terms.and_(fits, has_bit(terms, container.leaf, terms.bit(place_in_type(terms, got))))

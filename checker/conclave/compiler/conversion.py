@@ -2,29 +2,41 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from enum import Enum
 from functools import reduce
+from itertools import zip_longest
 from typing import Any
 
 from conclave.compiler.expr import Expr, Terms
-from conclave.compiler.packing import bag_add, pack, queue_elements, queue_of
+from conclave.compiler.packing import bag_add, pack, packed_elements, queue_elements, queue_of, unpack
 from conclave.compiler.symbolic_values import (
+    LIST,
+    NOTHING,
+    SET,
+    Cases,
     Display,
     MadeSet,
+    Static,
     Value,
+    cases_of,
+    constant,
     describe,
     field_of,
     first_value,
+    from_plain,
     integer,
     is_none,
     is_set,
     is_set_display,
+    one_of,
     place_in_type,
     scalar_index,
     unwrap,
 )
 from conclave.language import types
 from conclave.language.counters import counters_in
+from conclave.language.data_types import ClassType, LiteralType, UnionType, WideSetType
 from conclave.language.types import Type
 
 Check = Callable[[Expr, str], None]
@@ -53,20 +65,57 @@ _SETS_DIFFER = "a set from a variable and one made here have no common type"
 
 
 def choose(terms: Terms, condition: Expr, a: Any, b: Any) -> Any:
-    """``a`` where the condition holds, otherwise ``b``; raises ``Conversion`` where they have no common type."""
-    if a is b or a == b:
+    """``a`` where the condition holds, otherwise ``b``."""
+    if a is b or a == b or b is NOTHING:
         return a
-    if condition.is_const:
-        return a if condition.data else b
-    if isinstance(a, Display) and isinstance(b, Display) and len(a.items) == len(b.items) and not a.is_set:
-        items = zip(a.items, b.items, strict=True)
-        return Display(tuple(choose(terms, condition, x, y) for x, y in items))
-    of = set_type(terms, a, b) if _are_made(a, b) else common_type(a, b)
-    a, b = convert(terms, a, of), convert(terms, b, of)
+    if condition.is_const or a is NOTHING:
+        return a if condition is terms.true else b
+    if not isinstance(a, Cases) and not isinstance(b, Cases) and (found := _joined(terms, condition, a, b)) is not None:
+        return found
+    sides = (a, condition), (b, terms.not_(condition))
+    return merged(
+        terms, [(one, terms.and_(side, when)) for value, side in sides for one, when in cases_of(terms, value)]
+    )
+
+
+def merged(terms: Terms, cases: Sequence[tuple[Any, Expr]]) -> Any:
+    """The one of some values whose condition holds, in as few cases as their types allow."""
+    found: list[tuple[Any, Expr]] = []
+    for value, outer in reversed(cases):
+        for one, inner in reversed(cases_of(terms, value)):
+            when = terms.and_(outer, inner)
+            for k, (other, also) in enumerate(found if when.high else ()):
+                both = one if one is other or one == other else _joined(terms, when, one, other)
+                if both is not None:
+                    found[k] = both, terms.or_(also, when)
+                    break
+            else:
+                found += [(one, when)] if when.high else []
+    return one_of(found[::-1]) if found else NOTHING
+
+
+def _joined(terms: Terms, condition: Expr, a: Any, b: Any) -> Any:
+    """The choice between two values as one value; None if they have no common type."""
+    if not isinstance(a, (Value, Display)) and not isinstance(b, Value):
+        return None
+    are_displays = isinstance(a, Display) and isinstance(b, Display)
+    if are_displays and (a.kind, a.cls, a.missing) != (b.kind, b.cls, b.missing):
+        return None
+    if are_displays and a.kind != "set":
+        return _item_by_item(terms, condition, a, b)
+    try:
+        of = set_type(terms, a, b) if _are_made(a, b) else common_type(a, b)
+        a, b = convert(terms, a, of), convert(terms, b, of)
+    except Conversion:
+        return _item_by_item(terms, condition, a, b) if are_displays else None
     leaves = tuple(terms.ite(condition, x, y) for x, y in zip(a.leaves, b.leaves, strict=True))
-    if isinstance(of, types.IntType):
-        return integer(leaves[0])
-    return Value(of, leaves)
+    return integer(leaves[0]) if isinstance(of, types.IntType) else Value(of, leaves)
+
+
+def _item_by_item(terms: Terms, condition: Expr, a: Display, b: Display) -> Display:
+    pairs = zip_longest(a.entries(terms), b.entries(terms), fillvalue=(NOTHING, terms.false))
+    entries = [(choose(terms, condition, x, y), terms.ite(condition, p, q)) for (x, p), (y, q) in pairs]
+    return a.holding(entries, b.is_ordered)
 
 
 def _are_made(*values: Any) -> bool:
@@ -108,7 +157,7 @@ def _join(a: Type, b: Type) -> Type:
 def made_set(terms: Terms, items: Sequence[tuple[Any, Expr]]) -> Value:
     """The set of those items, one at least, that are there; each comes with whether it is."""
     for item, _ in items:
-        if not isinstance(item, Value) and not is_none(item):
+        if not (isinstance(item, Value) and not isinstance(item.type, LiteralType)) and not is_none(item):
             raise Conversion(f"a set of {describe(item)}")
     joined = [item.type for item, _ in items if isinstance(item, Value)]
     if not joined:
@@ -142,7 +191,7 @@ def set_type(terms: Terms, *sets: Any) -> types.SetType:
 
 def as_set(terms: Terms, value: Any) -> Value:
     """A set; one that is written out, with one element at least, gets a type."""
-    return made_set(terms, [(item, terms.true) for item in value.items]) if is_set_display(value) else value
+    return made_set(terms, value.entries(terms)) if is_set_display(value) else value
 
 
 def convert(terms: Terms, value: Any, of: Type, check: Check | None = None) -> Value:
@@ -162,18 +211,29 @@ def convert(terms: Terms, value: Any, of: Type, check: Check | None = None) -> V
             raise Conversion(problem)
         check(holds, problem)
 
+    if isinstance(value, Cases):
+        return _convert_cases(terms, value, of, check, demand)
     if isinstance(of, types.OptionalType):
         return _convert_optional(terms, value, of, check)
+    if isinstance(of, UnionType) and not (isinstance(value, Value) and isinstance(value.type, types.OptionalType)):
+        return _convert_variant(terms, value, of, check)
     if isinstance(value, Display):
-        return _convert_display(terms, value, of, check)
+        return _convert_display(terms, value, of, check, demand)
+    if isinstance(value, Static) and isinstance(of, LiteralType) and of.contains(value.value):
+        return constant(terms, of, value.value)
     if not isinstance(value, Value):
         raise Conversion(f"{describe(value)} is no value of {of}")
     if isinstance(value.type, types.SetType) and isinstance(of, types.SetType):
-        return Value(of, (_elements(terms, value, of, demand),))
+        return _convert_set(terms, value, of, check, demand)
     if isinstance(value.type, types.OptionalType):
         inner, present = unwrap(terms, value)
         demand(present, f"None is no value of {of}")
         return convert(terms, inner, of, check)
+    if isinstance(value.type, LiteralType) and isinstance(of, LiteralType):
+        strings = [(Static(one), terms.eq(value.leaf, terms.int(k))) for k, one in enumerate(value.type.strings)]
+        return convert(terms, one_of(strings), of, check)
+    if is_int_enum(value.type) and isinstance(of, types.IntType):
+        value = integer(member_number(terms, value))
     if isinstance(value.type, types.IntType) and isinstance(of, types.IntType):
         leaf = value.leaf
         inside = terms.and_(terms.le(terms.int(of.least), leaf), terms.le(leaf, terms.int(of.most)))
@@ -192,7 +252,9 @@ def convert(terms: Terms, value: Any, of: Type, check: Check | None = None) -> V
         held = value.type.capacity
         demand(terms.le(terms.length(value.leaf), terms.int(of.capacity)), f"a queue of capacity {of.capacity} is full")
         return Value(of, (queue_of(terms, of.of.bits, of.capacity, queue_elements(terms, value.leaf, held)),))
-    if isinstance(value.type, types.RecordType) and isinstance(of, types.RecordType) and value.type.names == of.names:
+    if isinstance(value.type, types.FifoType | types.BagType) and isinstance(of, types.FifoType | types.BagType):
+        return convert(terms, LIST.holding(elements_of(terms, value)), of, check)
+    if type(value.type) is type(of) is types.RecordType and value.type.names == of.names:
         leaves: list[Expr] = []
         for k, part in enumerate(of.types):
             leaves.extend(convert(terms, field_of(value, k), part, check).leaves)
@@ -200,13 +262,87 @@ def convert(terms: Terms, value: Any, of: Type, check: Check | None = None) -> V
     raise Conversion(f"{describe(value)} is no value of {of}")
 
 
-def _elements(terms: Terms, value: Value, of: types.SetType, demand: Check) -> Expr:
-    """The mask of a set as one over other elements."""
+def is_int_enum(of: Type) -> bool:
+    """Whether the members of a type are numbers, too."""
+    return isinstance(of, types.EnumType) and issubclass(of.of, int)
+
+
+def member_number(terms: Terms, value: Value) -> Expr:
+    """The number that is the value of a member of an enum."""
+    members: Iterable[Enum] = value.type.values()
+    return terms.pick(value.leaf, [terms.int(member.value) for member in members])
+
+
+def elements_of(terms: Terms, value: Value) -> list[tuple[Any, Expr]]:
+    """All that a set, bag or queue may hold, in the order of a loop, each with whether it is there."""
+    of = value.type
+    assert isinstance(of, types.SetType | types.BagType | types.FifoType)
+    if isinstance(of, WideSetType):
+        return [(single(terms, of.of, of.of.at(k)), there) for k, there in enumerate(value.leaves) if there.high]
+    if isinstance(of, types.SetType):
+        return [
+            (single(terms, of.of, of.of.at(k)), has_bit(terms, value.leaf, terms.int(1 << k)))
+            for k in range(of.of.size)
+        ]
+    return [(unpack(terms, of.of, packed), there) for packed, there in packed_elements(terms, value)]
+
+
+def has_bit(terms: Terms, mask: Expr, bit: Expr) -> Expr:
+    """Whether a mask has a bit."""
+    return terms.not_(terms.eq(terms.bitand(mask, bit), terms.int(0)))
+
+
+def single(terms: Terms, of: Type, plain: Any) -> Any:
+    """A constant; a number has the bounds of its own value."""
+    return from_plain(terms, plain) if isinstance(of, types.IntType) else constant(terms, of, plain)
+
+
+def _where(terms: Terms, condition: Expr, check: Check | None) -> Check | None:
+    """A check that only matters where a condition holds."""
+    if check is None or condition is terms.true:
+        return check
+    return lambda holds, problem: check(terms.or_(terms.not_(condition), holds), problem)
+
+
+def _convert_cases(terms: Terms, value: Cases, of: Type, check: Check | None, demand: Check) -> Value:
+    """A case that is never of the type is a fault where it occurs, if some other is of the type."""
+    found: Value | None = None
+    problems = []
+    for one, when in value.cases:
+        try:
+            got = convert(terms, one, of, _where(terms, when, check))
+        except Conversion as problem:
+            problems.append((when, problem))
+            continue
+        pairs = zip(got.leaves, (found or got).leaves, strict=True)
+        found = Value(of, tuple(terms.ite(when, x, y) for x, y in pairs))
+    if found is None and any(not is_none(one) for one, _ in value.cases):
+        raise problems[-1][1]
+    for when, failure in problems:
+        demand(terms.not_(when), str(failure))
+    return found or first_value(terms, of)
+
+
+def _convert_variant(terms: Terms, value: Any, of: UnionType, check: Check | None) -> Value:
+    cls = value.cls if isinstance(value, Display) else getattr(getattr(value, "type", None), "cls", None)
+    k = next((k for k, variant in enumerate(of.variants) if variant.cls is cls), None)
+    if k is None:
+        raise Conversion(f"{describe(value)} is no value of {of}")
+    own = convert(terms, value, of.variants[k], check)
+    parts = [Value(of.types[0], (terms.int(k),)), *(first_value(terms, part) for part in of.types[1:])]
+    for at, place in enumerate(of.places[k]):
+        parts[place] = convert(terms, field_of(own, at), of.types[place], check)
+    return Value(of, tuple(leaf for part in parts for leaf in part.leaves))
+
+
+def _convert_set(terms: Terms, value: Value, of: types.SetType, check: Check | None, demand: Check) -> Value:
+    """A set as one over other elements."""
     old, new = value.type.of, of.of  # type: ignore[attr-defined]
     if old == new:
-        return value.leaf
-    if not (old.is_scalar and new.is_scalar):
-        raise Conversion(f"{describe(value)} is no value of {of}")
+        return Value(of, value.leaves)
+    is_mask = not isinstance(value.type, WideSetType) and not isinstance(of, WideSetType)
+    if not (old.is_scalar and new.is_scalar and is_mask) or LiteralType in (type(old), type(new)):
+        return convert(terms, SET.holding(elements_of(terms, value)), of, check)
     _join(old, new)  # raises where they have nothing in common
     moved = [terms.false] * new.size
     for place, element in enumerate(old.values()):
@@ -215,7 +351,7 @@ def _elements(terms: Terms, value: Value, of: types.SetType, demand: Check) -> E
             moved[new.index(element)] = is_in
         else:
             demand(terms.not_(is_in), f"{old.show(element)} is outside {new}")
-    return terms.concat([(terms.number(bit), 1) for bit in moved])
+    return Value(of, (terms.concat([(terms.number(bit), 1) for bit in moved]),))
 
 
 def _convert_optional(terms: Terms, value: Any, of: types.OptionalType, check: Check | None) -> Value:
@@ -225,10 +361,7 @@ def _convert_optional(terms: Terms, value: Any, of: types.OptionalType, check: C
     inner = value
     if isinstance(value, Value) and isinstance(value.type, types.OptionalType):
         inner, present = unwrap(terms, value)
-        inner_check = (
-            None if check is None else lambda holds, problem: check(terms.or_(terms.not_(present), holds), problem)
-        )
-        got = convert(terms, inner, of.of, inner_check)
+        got = convert(terms, inner, of.of, _where(terms, present, check))
     else:
         got = convert(terms, value, of.of, check)
     if of.is_scalar:
@@ -239,26 +372,88 @@ def _convert_optional(terms: Terms, value: Any, of: types.OptionalType, check: C
     return Value(of, (present, *leaves))
 
 
-def _convert_display(terms: Terms, value: Display, of: Type, check: Check | None) -> Value:
-    if isinstance(of, types.SetType) and (value.is_set or not value.items):
-        mask = terms.int(0)
-        for item in value.items:
-            element = convert(terms, item, of.of, check)
-            mask = terms.bitor(mask, terms.bit(place_in_type(terms, element)))
-        return Value(of, (mask,))
-    if not value.is_set and isinstance(of, types.BagType) and len(value.items) <= of.most:
+def _convert_display(terms: Terms, value: Display, of: Type, check: Check | None, demand: Check) -> Value:
+    entries, is_listed = value.entries(terms), value.kind in ("tuple", "list")
+
+    def elements(inner: Type) -> Iterator[tuple[Value, Expr]]:
+        return ((convert(terms, item, inner, _where(terms, there, check)), there) for item, there in entries)
+
+    if isinstance(of, types.SetType) and (value.kind == "set" or not value.items):
+        found = first_value(terms, of)
+        for element, there in elements(of.of):
+            found = with_element(terms, found, element, there)
+        return found
+    if is_listed and isinstance(of, types.BagType):
         bag = first_value(terms, of)
-        for item in value.items:
-            bag = bag_add(terms, bag, convert(terms, item, of.of, check))[0]
+        for k, (element, there) in enumerate(elements(of.of)):
+            more, room = bag_add(terms, bag, element)
+            if k >= of.most:
+                demand(terms.or_(terms.not_(there), room), f"a bag of at most {of.most} elements is full")
+            bag = choose(terms, there, more, bag)
         return bag
-    if not value.is_set and isinstance(of, types.FifoType) and len(value.items) <= of.capacity:
+    if is_listed and not value.is_ordered:
+        raise Conversion("a list that was made from a set has no fixed order; sort the set first")
+    if is_listed and isinstance(of, types.FifoType):
         queue = first_value(terms, of).leaf
-        for item in value.items:
-            queue = terms.push(queue, pack(terms, convert(terms, item, of.of, check)))
+        for element, there in elements(of.of):
+            queue = terms.ite(there, terms.push(queue, pack(terms, element)), queue)
+        if len(entries) > of.capacity:
+            fits = terms.le(count_of(terms, entries), terms.int(of.capacity))
+            demand(fits, f"a queue of capacity {of.capacity} is full")
         return Value(of, (queue,))
-    if not value.is_set and isinstance(of, types.MapType) and len(value.items) == len(of.keys):
-        leaves: list[Expr] = []
-        for item in value.items:
-            leaves.extend(convert(terms, item, of.of, check).leaves)
-        return Value(of, tuple(leaves))
-    raise Conversion(f"{describe(value)} is no value of {of}")
+    if value.kind == "dict" and isinstance(of, types.MapType):
+        return _convert_dict(terms, value, of, check, demand)
+    parts: Sequence[Type] | None = None
+    if is_listed and isinstance(of, types.MapType):
+        parts = [of.of] * len(of.keys)
+    elif isinstance(of, ClassType) and (value.cls is of.cls or (is_listed and issubclass(of.cls, tuple))):
+        parts = of.types
+    if parts is None or len(parts) != len(entries):
+        raise Conversion(f"{describe(value)} is no value of {of}")
+    demand(terms.and_(*(there for _, there in entries)), f"too few elements for {of}")
+    converted = [convert(terms, item, part, check) for item, part in zip(value.items, parts, strict=True)]
+    return Value(of, tuple(leaf for one in converted for leaf in one.leaves))
+
+
+def _convert_dict(terms: Terms, value: Display, of: types.MapType, check: Check | None, demand: Check) -> Value:
+    parts, given = [first_value(terms, of.of)] * len(of.keys), [terms.false] * len(of.keys)
+    for pair, there in value.entries(terms):
+        key, item = (
+            convert(terms, one, its, _where(terms, there, check))
+            for one, its in zip(pair.items, (of.domain, of.of), strict=True)
+        )
+        for k in range(len(parts)):
+            hit = terms.and_(there, terms.eq(place_in_type(terms, key), terms.int(k)))
+            leaves = tuple(terms.ite(hit, x, y) for x, y in zip(item.leaves, parts[k].leaves, strict=True))
+            parts[k], given[k] = Value(of.of, leaves), terms.or_(given[k], hit)
+    demand(terms.and_(*given), f"a dict lacks a key of {of}")
+    return Value(of, tuple(leaf for part in parts for leaf in part.leaves))
+
+
+def with_element(terms: Terms, held: Value, element: Value, there: Expr) -> Value:
+    """A set that also has an element of its type where a condition holds."""
+    place = place_in_type(terms, element)
+    if not isinstance(held.type, WideSetType):
+        return Value(held.type, (terms.bitor(held.leaf, terms.ite(there, terms.bit(place), terms.int(0))),))
+    leaves = list(held.leaves)
+    for k, is_it in places_of(terms, element):
+        leaves[k] = terms.or_(leaves[k], terms.and_(there, is_it))
+    return Value(held.type, tuple(leaves))
+
+
+def places_of(terms: Terms, value: Value) -> list[tuple[int, Expr]]:
+    """The places that a value may have in the order of its type, each with whether it has it."""
+    of = value.type
+    if not isinstance(of, types.RecordType) or isinstance(of, UnionType):
+        place = place_in_type(terms, value)
+        return [(k, terms.eq(place, terms.int(k))) for k in range(max(place.low, 0), min(place.high + 1, of.size))]
+    found = [(0, terms.true)]  # field by field, so that those which are known rule most places out
+    for k, part in enumerate(of.types):
+        own = places_of(terms, field_of(value, k))
+        found = [(at * part.size + place, terms.and_(before, is_it)) for at, before in found for place, is_it in own]
+    return found
+
+
+def count_of(terms: Terms, entries: Iterable[tuple[Any, Expr]]) -> Expr:
+    """How many of some items are there."""
+    return reduce(terms.add, (terms.number(there) for _, there in entries), terms.int(0))

@@ -1,33 +1,45 @@
-"""Loops: what a collection holds, and what a generator yields."""
+"""What a collection holds, and what a generator yields."""
 
 from __future__ import annotations
 
-import ast
 from collections.abc import Callable
-from typing import TYPE_CHECKING, Any
+from functools import lru_cache
+from typing import Any
 
 from conclave.base.deadline import keep_going
-from conclave.compiler.conversion import as_set
-from conclave.compiler.expr import Expr, Kind, Terms
-from conclave.compiler.packing import queue_elements, unpack
+from conclave.compiler.comparison import Entries, among, entries_of
+from conclave.compiler.conversion import Conversion, as_set, count_of, single
+from conclave.compiler.evaluator import Evaluator
+from conclave.compiler.expr import Expr, Kind
+from conclave.compiler.packing import packed_elements, unpack
 from conclave.compiler.rebuild import rebuilt_for_each
+from conclave.compiler.sequences import SORT_IT
 from conclave.compiler.symbolic_values import (
+    BOXES,
+    LIST,
+    NOTHING,
+    Alias,
+    Box,
+    Cases,
+    Clash,
     Display,
+    Frame,
     MadeSet,
     Place,
     Static,
+    Stream,
     Value,
-    constant,
     describe,
     from_plain,
+    is_dict,
+    is_of,
     is_set_display,
     truth,
 )
+from conclave.frontend import core
+from conclave.frontend.core import Node
 from conclave.language import types
 from conclave.language.counters import counters_in
-
-if TYPE_CHECKING:
-    from conclave.compiler.evaluate import Evaluator, Frame
 
 FEW = 4
 """With fewer elements, each is looked at for itself."""
@@ -35,224 +47,280 @@ FEW = 4
 UNKNOWN = -2
 """The pseudo cell that stands for an element of which nothing is known."""
 
-_ACTS = (ast.Call, ast.NamedExpr, ast.GeneratorExp, ast.SetComp)
-
 MOST_TURNS = 10_000
 """The most turns of one loop."""
 
 Visit = Callable[[Any, Expr], None]
-"""Told an element, and the condition under which it is there."""
+"""Told an element as it is ``held``, and the condition under which it is there."""
 
+GoingOn = Callable[[], Expr] | None
+"""Says, each time before a further element is taken, whether one still is: ``any`` stops at a hit."""
 
-def elements(
-    run: Evaluator, container: Any, node: ast.AST, frame: Frame, in_order: bool = True
-) -> list[tuple[Any, Expr]]:
-    """What a loop over ``container`` visits, and when each is there. ``in_order``: it matters what comes first."""
-    terms = run.terms
-    if isinstance(container, Static):
-        return _of_static(run, container, node, frame)
-    container = run.rvalue(run.present(container, "a loop over None", node, frame))
-    if isinstance(container, Display):
-        if container.is_set and in_order:
-            raise run.refuse("a loop over a set written out, which has no order", "write a tuple: (a, b)", node, frame)
-        if not container.is_set or not container.items:
-            return [(item, terms.true) for item in container.items]
-        container = as_set(terms, container)
-    if isinstance(container, Value):
-        of = container.type
-        if isinstance(of, MadeSet) and in_order:
-            remedy = "loop over the domain, and write the condition inside: for j in self.Node: if ..."
-            raise run.refuse("a loop over a set made here, which has no order", remedy, node, frame)
-        if isinstance(of, types.SetType):
-            return [
-                (_single(terms, of.of, of.of.at(k)), _has(terms, container.leaf, terms.int(1 << k)))
-                for k in range(of.of.size)
-            ]
-        run.context.look_inside(container)
-        if isinstance(of, types.BagType | types.FifoType):
-            return [(unpack(terms, of.of, packed), there) for packed, there in _packed_elements(terms, container)]
-        if isinstance(of, types.MapType):
-            raise run.refuse("a loop over a map", "loop over its domain, and index the map", node, frame)
-    raise run.refuse(
-        f"a loop over {describe(container)}, which is no finite collection",
-        "loop over a domain, a range of constants, a Set, Bag or Fifo, or the messages between two nodes",
-        node,
-        frame,
-    )
-
-
-def _of_static(run: Evaluator, container: Static, node: ast.AST, frame: Frame) -> list[tuple[Any, Expr]]:
-    """The elements of a type, an enum class or a range."""
-    terms, inside = run.terms, container.value
-    members = run.enum_of(container)
-    if members is not None:
-        inside = types.EnumType(members)
-    if isinstance(inside, dict):
-        inside = tuple(inside)
-    if not isinstance(inside, types.Type | range | tuple):
-        raise run.refuse(
-            f"a loop over {describe(container)}, which is no finite collection",
-            "loop over a domain, a range of constants, a Set, Bag or Fifo, or the messages between two nodes",
-            node,
-            frame,
-        )
-    if isinstance(inside, types.Type) and counters_in(inside):
-        raise run.refuse(f"a loop over all of {inside}, which is unbounded", "loop over nodes", node, frame)
-    size = inside.size if isinstance(inside, types.Type) else len(inside)
-    if size > MOST_TURNS:
-        raise run.refuse(
-            f"a loop of {size} turns; at most {MOST_TURNS} are possible", "use a smaller domain", node, frame
-        )
-    if isinstance(inside, range | tuple):
-        return [(from_plain(terms, k), terms.true) for k in inside]
-    of = inside
-    return [(_single(terms, of, plain), terms.true) for plain in of.values()]
-
-
-def _single(terms: Terms, of: types.Type, plain: Any) -> Any:
-    """A constant; a number has the bounds of its own value."""
-    return from_plain(terms, plain) if isinstance(of, types.IntType) else constant(terms, of, plain)
-
-
-def _packed_elements(terms: Terms, container: Value) -> list[tuple[Expr, Expr]]:
-    """The packed elements of a bag or a queue, each with whether it is there."""
-    of = container.type
-    if isinstance(of, types.FifoType):
-        return queue_elements(terms, container.leaf, of.capacity)
-    return [(slot_content(terms, slot), terms.not_(terms.eq(slot, terms.int(0)))) for slot in container.leaves]
-
-
-def _has(terms: Terms, mask: Expr, bit: Expr) -> Expr:
-    return terms.not_(terms.eq(terms.bitand(mask, bit), terms.int(0)))
-
-
-def slot_content(terms: Terms, slot: Expr) -> Expr:
-    """The packed element in a slot of a bag that is not empty."""
-    return terms.narrow(terms.sub(slot, terms.int(1)), 0, max(slot.high - 1, 0))
+_LOOP = "loop over a domain, a range, a collection, or the messages between two nodes"
+_AFTER = Clash("a name of a comprehension is read after that has ended", "pass it as a default: lambda j=j: ...")
 
 
 def visit(
-    run: Evaluator,
-    generator: ast.GeneratorExp | ast.SetComp,
-    frame: Frame,
-    note: Visit,
-    going_on: Callable[[], Expr] | None = None,
-    is_all: bool | None = None,
-) -> None:
-    """Call ``note(value, present)`` for everything the generator yields, under its conditions.
+    run: Evaluator, collection: Any, node: Node, note: Visit, going_on: GoingOn = None, is_all: bool | None = None
+) -> bool:
+    """Call ``note`` for every element; returns whether Python has them in this order.
 
-    ``going_on`` says, each time before a further element is taken, whether one still is (``any`` stops at a hit).
-    ``is_all``: only whether all of it is true matters, or whether any is; so that may be noted at once.
+    ``is_all``: only whether all of them are true matters, or whether any is; so that may be noted at once.
     """
-    terms, context = run.terms, run.context
-    hidden = dict(frame.names)
+    context, terms = run.context, run.terms
+    if isinstance(collection, Stream):
+        if not collection.is_view and any(not context.exclude(context.path, path) for path in collection.used):
+            problem = f"{node.text} uses an iterator that has been used before"
+            raise run.refuse(problem, "make a list of it where it is created: list(...)", node)
+        collection.used.append(context.path)
+        return collection.produce(note, going_on, is_all)
+    elements = listed(run, collection, node)
+    since, entries = len(context.history), elements.entries(terms)
+    for k, (item, there) in enumerate(entries):
+        if going_on is not None and going_on() is terms.false:
+            return elements.is_ordered
+        if len(context.history) > since and is_unsettled(run, collection, since, node):
+            now = listed(run, collection, node)
+            if len(now.items) != len(entries) and not is_dict(run.peek(collection)):
+                raise run.refuse(f"{node.text} changes while a loop goes through it", f"write list({node.text})", node)
+            item = now.items[k]
+        note(item, there)
+    if entries and is_unsettled(run, collection, since, node) and is_dict(run.peek(collection)):
+        grown = terms.lt(count_of(terms, entries), count_of(terms, run.peek(collection).entries(terms)))
+        run.check(terms.not_(grown), "a dict gets a new key while a loop goes through it", node)
+    return elements.is_ordered
 
-    def descend(k: int, present: Expr) -> None:
-        if k == len(generator.generators):
-            note(run.value(generator.elt, frame), present)
-            return
-        clause = generator.generators[k]
-        assert isinstance(clause.target, ast.Name)
-        name = clause.target.id
-        collection = run.evaluate(clause.iter, frame)
-        if is_all is not None and k + 1 == len(generator.generators) and not clause.ifs:
-            answer = _of_any_element(run, name, generator.elt, collection, frame, is_all)
+
+def is_unsettled(run: Evaluator, collection: Any, since: int, node: Node) -> bool:
+    """Whether elements have been assigned in a list while a loop goes through it. Other changes are told the author."""
+    if isinstance(collection, (Static, Value, Display)):
+        return False
+    context, found = run.context, False
+    objects = [one for one, _ in collection.cases] if isinstance(collection, Cases) else [collection]
+    for change in context.history[since:]:
+        for one in objects:
+            place = one.place if isinstance(one, Alias) else one
+            if place is change.of and isinstance(place, Box) and not change.in_place:
+                found = True
+            elif not change.in_place or context.exclude(context.path, change.path):
+                continue
+            elif place is change.of and isinstance(place, Box):
+                problem = f"{node.text} grows or shrinks while a loop goes through it"
+                raise run.refuse(problem, f"loop over a copy: list({node.text})", node)
+            elif isinstance(place, Place) and isinstance(change.of, Place) and place.rows == change.of.rows:
+                problem = f"{node.text} changes while a loop goes through a copy of it; Python would see the change"
+                run.warn("alias", problem, f"to loop over the old value, write {node.text}.copy()", node)
+    return found
+
+
+def is_ordered(run: Evaluator, collection: Any, node: Node) -> bool:
+    """Whether Python has the elements in a fixed order, as far as that is known before they are gone through."""
+    content = run.peek(collection)
+    if isinstance(content, Cases):
+        return all(is_ordered(run, one, node) for one, _ in content.cases)
+    if isinstance(content, (Stream, Display)):
+        return content.is_ordered
+    return not is_of(content, MadeSet) or listed(run, content, node).is_ordered
+
+
+def listed(run: Evaluator, collection: Any, node: Node) -> Display:
+    """The elements of a collection as a list."""
+    terms = run.terms
+    if isinstance(collection, Stream):
+        entries: Entries = []
+        in_order = visit(run, collection, node, lambda item, there: entries.append((item, there)))
+        return LIST.holding(entries, in_order)
+    if isinstance(collection, Static) and collection.value is not None:
+        return _of_static(run, collection, node)
+    collection = run.present(collection, "a loop over None", node)
+    if is_of(collection, types.MapType):
+        return _of_static(run, Static(collection.type.domain), node)
+    value = run.rvalue(collection, node)
+    if isinstance(value, Cases):
+        found = run.each(value, lambda one: listed(run, one, node), node)
+        return LIST if found is NOTHING else found
+    if is_of(value, types.OptionalType):
+        return listed(run, value, node)
+    if is_set_display(value) and len(value.items) > 1:
+        try:
+            value = as_set(terms, run.frozen(value, node))
+        except Conversion:
+            return LIST.holding(_distinct(run, value.entries(terms), node), False)
+    if is_dict(value):
+        return LIST.holding([(pair.items[0], there) for pair, there in value.entries(terms)], value.is_ordered)
+    if isinstance(value, Display) and value.kind != "record":
+        return Display(value.items, "list", value.there, value.is_ordered)
+    if is_of(value, (types.SetType, types.BagType, types.FifoType)):
+        held = [(run.held(item, node), there) for item, there in entries_of(run, value)]
+        return LIST.holding(held, not isinstance(value.type, MadeSet))
+    raise run.fails(f"a loop over {describe(value)}, which is no finite collection", _LOOP, node)
+
+
+def _distinct(run: Evaluator, entries: Entries, node: Node) -> Entries:
+    """Each of some items that may repeat, once."""
+    terms = run.terms
+    same: dict[Any, Expr] = {}
+    for item, there in entries:
+        same[item] = terms.or_(same.get(item, terms.false), there)
+    entries = list(same.items())
+    return [
+        (item, terms.and_(there, terms.not_(among(run, item, entries[:k], node))))
+        for k, (item, there) in enumerate(entries)
+    ]
+
+
+def _of_static(run: Evaluator, container: Static, node: Node) -> Display:
+    """The elements of a type, an enum class, a range or a string."""
+    terms, inside, members = run.terms, container.value, run.enum_of(container)
+    if members is not None:
+        inside = types.EnumType(members)
+    if not isinstance(inside, types.Type | range | str):
+        raise run.refuse(f"a loop over {describe(container)}, which is no finite collection", _LOOP, node)
+    if isinstance(inside, types.Type) and counters_in(inside):
+        raise run.refuse(f"a loop over all of {inside}, which is unbounded", "loop over nodes", node)
+    demand_few(run, inside.size if isinstance(inside, types.Type) else len(inside), node)
+    if isinstance(inside, types.Type):
+        return Display(tuple(run.held(single(terms, inside, plain), node) for plain in inside.values()), "list")
+    return Display(tuple(from_plain(terms, k) for k in inside), "list")
+
+
+def demand_few(run: Evaluator, turns: int, node: Node) -> None:
+    """Refuse a loop that is too long to be unrolled."""
+    if turns > MOST_TURNS:
+        raise run.refuse(f"a loop of {turns} turns; at most {MOST_TURNS} are possible", "use a smaller domain", node)
+
+
+def demand_no_map(run: Evaluator, collection: Any, node: Node) -> None:
+    """Refuse a map where its author may mean the values, as of a list, and Python takes the keys, as of a dict."""
+    if is_of(collection, types.MapType):
+        problem = f"{node.text} is a map: its keys or its values may be meant"
+        raise run.refuse(problem, f"write {node.text}.values() or {node.text}.keys()", node)
+
+
+def generator(run: Evaluator, node: core.Generator, frame: Frame) -> Stream:
+    """A generator whose first collection is evaluated."""
+    first = run.evaluate(node.clauses[0].over, frame)
+    first = first if isinstance(first, (Static, Value)) else run.held(first, node.clauses[0].over)
+    frame.is_captured = True
+
+    def produce(note: Visit, going_on: GoingOn, is_all: bool | None) -> bool:
+        own = Frame(frame.function, {}, frame.start, frame, is_generator=True)
+        in_order = _Generation(run, node, own, note, going_on, is_all).descend(0, run.terms.true, first)
+        if own.is_captured:
+            own.names = dict.fromkeys(own.names, _AFTER)
+        return in_order
+
+    return Stream(produce, is_ordered(run, first, node))
+
+
+class _Generation:
+    """Goes through a generator, clause within clause, each element under its conditions."""
+
+    def __init__(
+        self, run: Evaluator, node: core.Generator, frame: Frame, note: Visit, going_on: GoingOn, is_all: bool | None
+    ) -> None:
+        self.run, self.node, self.frame = run, node, frame
+        self.note, self.going_on, self.is_all = note, going_on, is_all
+        self.in_order = True
+
+    def descend(self, k: int, present: Expr, first: Any = None) -> bool:
+        """Go through clause ``k`` and those after it; returns whether all have had an order so far."""
+        run, node, frame = self.run, self.node, self.frame
+        terms, context = run.terms, run.context
+        if k == len(node.clauses):
+            self.note(run.keep(node.element, frame), present)
+            return self.in_order
+        clause = node.clauses[k]
+        collection = run.evaluate(clause.over, frame) if k else first
+        if self.is_all is not None and k + 1 == len(node.clauses) and not clause.conditions:
+            answer = self._of_any_element(clause, collection, self.is_all)
             if answer is not None:
-                note(truth(answer), present)
-                return
-        before = _effects(run, going_on is not None)
-        for item, there in elements(run, collection, clause.iter, frame, in_order=False):
-            keep_going()  # a rule may take very long by itself
-            undecided = terms.true if going_on is None else going_on()
-            if undecided is terms.false:
-                return
+                self.note(truth(answer), present)
+                return self.in_order
+        has_order = is_ordered(run, collection, clause.over) and not isinstance(collection, Stream)
+        before, boxes = () if has_order else self._effects(), next(BOXES)
 
-            def inside(item: Any = item, there: Expr = there) -> None:
-                frame.names[name] = item
+        def test(at: int, holds: Expr) -> None:
+            if at == len(clause.conditions):
+                self.descend(k + 1, holds)
+                return
+            condition = run.condition(clause.conditions[at], frame)
+            context.branch(condition, lambda: test(at + 1, terms.and_(holds, condition)), lambda: None)
+
+        def turn(item: Any, there: Expr) -> None:
+            def inside() -> None:
+                run.assign(clause.target, item, clause, frame)
                 test(0, terms.and_(present, there))
 
-            def test(at: int, holds: Expr) -> None:
-                if at == len(clause.ifs):
-                    descend(k + 1, holds)
-                    return
-                condition = run.condition(clause.ifs[at], frame)
-                context.branch(condition, lambda: test(at + 1, terms.and_(holds, condition)), lambda: None)
-
-            context.branch(terms.and_(undecided, there), inside, lambda: None)
-        if _has_no_order(collection) and _effects(run, going_on is not None) != before:
-            raise run.refuse(
-                "what is computed here may go wrong or changes the state, and a set made here has no order",
-                "loop over the domain, with the condition after if: any(... for j in self.Node if ...)",
-                clause.iter,
-                frame,
+            keep_going()  # a rule may take very long by itself
+            context.branch(
+                terms.and_(terms.true if self.going_on is None else self.going_on(), there), inside, lambda: None
             )
 
-    descend(0, terms.true)
-    frame.names.clear()
-    frame.names.update(hidden)
+        if not visit(run, collection, clause.over, turn, self.going_on):
+            self.in_order = False
+            if not has_order and not self._is_order_free(before, boxes):
+                problem = "what is computed here may go wrong or changes the state, and a set made here has no order"
+                raise run.refuse(problem, SORT_IT, clause.over)
+        return self.in_order
+
+    def _is_order_free(self, before: tuple[Any, ...], boxes: int) -> bool:
+        """Whether it has made no difference in which order a set was visited, perhaps not all of it."""
+        changed = (change.of for change in self.run.context.history[before[0] :])
+        return (
+            not any(isinstance(one, Box) and one.number < boxes for one in changed)
+            and self._effects()[1:] == before[1:]
+        )
+
+    def _effects(self) -> tuple[Any, ...]:
+        context, outside = self.run.context, self.frame
+        while outside.is_generator and outside.around is not None:
+            outside = outside.around
+        changed = (
+            len(context.history),
+            context.writes,
+            {name: one for name, one in outside.names.items() if name[0] != "%"},
+        )
+        return changed if self.going_on is None else (*changed, *context.effects, len(context.checks))
+
+    def _of_any_element(self, clause: core.Clause, collection: Any, is_all: bool) -> Expr | None:
+        """Whether the element is true for anything in a queue or a bag, or for all; None to compute that one by one.
+
+        It is computed for an unknown element, and then said of each: links may hold very many.
+        """
+        run, asked = self.run, self.node.element
+        if not is_of(collection, (types.BagType, types.FifoType)) or not _is_plain(asked):
+            return None
+        terms, context, container = run.terms, run.context, run.rvalue(collection, clause.over)
+        held = context.cells.held.get(container.leaves)
+        if held is None:
+            held = context.cells.held[container.leaves] = packed_elements(terms, container)
+        if len(held) < FEW or held[0][0].is_const:
+            return None
+        unknown = terms.cell(UNKNOWN, 0, max(packed.high for packed, _ in held), Kind.INT)
+        effects, checks = context.effects, len(context.checks)
+        run.assign(clause.target, run.held(unpack(terms, container.type.of, unknown), clause), clause, self.frame)
+        holds = run.truth(run.evaluate(asked, self.frame), asked)
+        if (context.effects, len(context.checks)) != (effects, checks):  # to be told of the element where it goes wrong
+            del context.checks[checks:]
+            return None
+        context.look_inside(container)
+        known = context.cells.scans.get((holds, container.leaves, is_all))
+        if known is None:
+            asked_of_each = rebuilt_for_each(terms, holds, UNKNOWN, (packed for packed, _ in held))
+            parts = [
+                terms.or_(terms.not_(there), one) if is_all else terms.and_(there, one)
+                for (_, there), one in zip(held, asked_of_each, strict=True)
+            ]
+            known = terms.and_(*parts) if is_all else terms.or_(*parts)
+            context.cells.scans[holds, container.leaves, is_all] = known
+        return known
 
 
-def _of_any_element(
-    run: Evaluator, name: str, asked: ast.expr, collection: Any, frame: Frame, is_all: bool
-) -> Expr | None:
-    """Whether something is true of any element of a queue or a bag, or of all; None where that has to be computed one
-    by one.
-
-    What is asked is computed for an unknown element, and then said of each: links may hold very many.
-    """
-    if not isinstance(collection, Value | Place) or any(isinstance(part, _ACTS) for part in ast.walk(asked)):
-        return None
-    terms, context, container = run.terms, run.context, run.rvalue(collection)
-    of = container.type
-    if not isinstance(of, types.BagType | types.FifoType):
-        return None
-    held = context.cells.held.get(container.leaves)
-    if held is None:
-        held = context.cells.held[container.leaves] = _packed_elements(terms, container)
-    if len(held) < FEW or held[0][0].is_const:
-        return None
-    unknown = terms.cell(UNKNOWN, 0, max(packed.high for packed, _ in held), Kind.INT)
-    before, checks = _effects(run, True), len(context.checks)
-    frame.names[name] = unpack(terms, of.of, unknown)
-    holds = run.condition(asked, frame)
-    if _effects(run, True) != before:  # it may go wrong, which is to be told of the element where it does
-        del context.checks[checks:]
-        return None
-    context.look_inside(container)
-    known = context.cells.scans.get((holds, container.leaves, is_all))
-    if known is None:
-        asked_of_each = rebuilt_for_each(terms, holds, UNKNOWN, (packed for packed, _ in held))
-        parts = [
-            terms.or_(terms.not_(there), one) if is_all else terms.and_(there, one)
-            for (_, there), one in zip(held, asked_of_each, strict=True)
-        ]
-        known = terms.and_(*parts) if is_all else terms.or_(*parts)
-        context.cells.scans[holds, container.leaves, is_all] = known
-    return known
-
-
-def visit_all(
-    run: Evaluator,
-    node: ast.expr,
-    frame: Frame,
-    note: Visit,
-    going_on: Callable[[], Expr] | None = None,
-    is_all: bool | None = None,
-) -> None:
-    """``note`` everything in a generator or a collection."""
-    if isinstance(node, ast.GeneratorExp):
-        visit(run, node, frame, note, going_on, is_all)
-        return
-    for item, present in elements(run, run.evaluate(node, frame), node, frame, in_order=False):
-        note(item, present)
-
-
-def _has_no_order(collection: Any) -> bool:
-    """Whether Python may visit what is in a collection in any order."""
-    return is_set_display(collection) or (isinstance(collection, Value) and isinstance(collection.type, MadeSet))
-
-
-def _effects(run: Evaluator, may_stop: bool) -> tuple[Any, ...]:
-    """What must stay as it is while a set without order is visited. ``may_stop``: perhaps not all of it is."""
-    context = run.context
-    return (*context.effects, len(context.checks)) if may_stop else (context.writes,)
+@lru_cache(maxsize=4096)
+def _is_plain(node: Node) -> bool:
+    """Whether an expression calls nothing, and assigns no name of the author."""
+    acts = (core.Call, core.Builtin, core.Reduce, core.Generator)
+    return not any(
+        isinstance(part, acts) or (isinstance(part, core.Let) and part.name[0] != "%") for part in core.walk(node)
+    )

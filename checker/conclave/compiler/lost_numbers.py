@@ -10,8 +10,8 @@ from collections.abc import Callable, Iterable, Iterator, Mapping
 from typing import Any
 
 from conclave.base.errors import ConclaveError
-from conclave.compiler.calls import never_returns
 from conclave.compiler.context import Cells, Context
+from conclave.compiler.environment import never_returns
 from conclave.compiler.expr import Expr, Kind, Op, cell_of, descend
 from conclave.compiler.rebuild import rebuilt
 from conclave.compiler.symbolic_execution import SymbolicExecution

@@ -1,100 +1,142 @@
-"""Queues as lists, such as logs: ``log[k]``, ``log[-1]``, ``log[:k]``, ``del log[k]``, ``del log[k:]``."""
+"""Queues and bags. What a queue can do as a list and is not here is in ``lists``."""
 
 from __future__ import annotations
 
-import ast
-from typing import TYPE_CHECKING, Any
+from collections.abc import Callable
+from typing import Any
 
+from conclave.compiler import lists
+from conclave.compiler.evaluator import Evaluator
 from conclave.compiler.expr import Expr
-from conclave.compiler.packing import queue_elements, queue_of, unpack
-from conclave.compiler.symbolic_values import Place, Value, describe, is_none
+from conclave.compiler.packing import bag_add, bag_remove, pack, queue_elements, queue_of, unpack
+from conclave.compiler.sequences import Bounds, from_end, in_slice
+from conclave.compiler.symbolic_values import NONE, Box, Place, Value, first_value
+from conclave.frontend.core import Node
 from conclave.language import types
 
-if TYPE_CHECKING:
-    from conclave.compiler.evaluate import Evaluator, Frame
 
-Bounds = tuple[Expr | None, Expr | None]
-"""The numbers before and after the colon of a slice, where they are given."""
+def size_of(run: Evaluator, value: Value) -> Expr:
+    """How many elements a bag or queue holds."""
+    terms = run.terms
+    if isinstance(value.type, types.FifoType):
+        return terms.length(value.leaf)
+    total = terms.int(0)
+    for slot in value.leaves:
+        total = terms.add(total, terms.number(terms.not_(terms.eq(slot, terms.int(0)))))
+    return terms.narrow(total, 0, len(value.leaves))
 
 
-def element(run: Evaluator, base: Place | Value, index: Any, node: ast.Subscript, frame: Frame) -> Value:
+def element(run: Evaluator, base: Any, index: Any, node: Node) -> Value:
     """``log[k]``."""
-    queue = run.rvalue(base)
+    queue = run.rvalue(base, node)
     run.context.look_inside(queue)
-    return unpack(run.terms, queue.type.of, run.terms.item(queue.leaf, _place(run, queue, index, node, frame)))
+    return unpack(run.terms, queue.type.of, run.terms.item(queue.leaf, _place(run, queue, index, node)))
 
 
-def part(run: Evaluator, base: Any, node: ast.Subscript, where: ast.Slice, frame: Frame) -> Value:
-    """``log[a:b]``, a queue of its own."""
-    if isinstance(node.ctx, ast.Store):
-        remedy = "drop what is to go, then append: del self.log[k:]"
-        raise run.refuse(f"an assignment to {ast.unparse(node)}", remedy, node, frame)
-    bounds = _bounds(run, where, frame)
-    queue = run.rvalue(run.present(base, "None cannot be indexed", node, frame))
-    if not isinstance(queue, Value) or not isinstance(queue.type, types.FifoType):
-        raise run.refuse(f"a slice of {describe(base)}", "slices are for queues: loop over the elements", node, frame)
-    return _kept(run, queue, bounds, True)
+def delete(run: Evaluator, target: Place | Box, index: Any, node: Node) -> None:
+    """``del log[k]``."""
+    k = _place(run, run.rvalue(target, node), index, node)
+    run.update(target, 0, lambda held: run.terms.without(held, k), node)
 
 
-def delete(run: Evaluator, node: ast.Subscript, frame: Frame) -> None:
-    """``del log[k]`` and ``del log[a:b]``."""
-    base = run.evaluate(node.value, frame)
-    where = node.slice
-    index = _bounds(run, where, frame) if isinstance(where, ast.Slice) else run.quiet(where, "an index that", frame)
-    place = run.present(base, "None cannot be indexed", node, frame)
-    if not isinstance(place, Place) or not isinstance(place.type, types.FifoType):
-        raise run.refuse(
-            f"del of an element of {describe(base)}",
-            "del is for queues that are part of the state: del self.queue[k]",
-            node,
-            frame,
-        )
-    position, queue = run.position(node, frame), run.rvalue(place)
-    if isinstance(where, ast.Slice):
-        run.context.store(place, _kept(run, queue, index, False), position)
-        return
-    k = _place(run, queue, index, node, frame)
-    run.context.update(place, 0, lambda held: run.terms.without(held, k), position)
-
-
-def _place(run: Evaluator, queue: Value, index: Any, node: ast.Subscript, frame: Frame) -> Expr:
+def _place(run: Evaluator, queue: Value, index: Any, node: Node) -> Expr:
     """An index, of which a negative one counts from the end; one that the queue does not have is a fault."""
     terms = run.terms
     assert isinstance(queue.type, types.FifoType)
     length = terms.length(queue.leaf)
-    k = _from_end(run, run.number(index, node.slice, frame), length)
+    k = from_end(run, run.number(index, node), length)
     inside = terms.and_(terms.le(terms.int(0), k), terms.lt(k, length))
-    run.check(inside, "a queue has no element with this index", node, frame)
+    run.check(inside, "a queue has no element with this index", node)
     return terms.narrow(k, 0, queue.type.capacity - 1)
 
 
-def _from_end(run: Evaluator, k: Expr, length: Expr) -> Expr:
-    """An index counted from the head; what is before the head stays negative."""
-    terms = run.terms
-    return terms.ite(terms.lt(k, terms.int(0)), terms.add(k, length), k)
-
-
-def _bounds(run: Evaluator, where: ast.Slice, frame: Frame) -> Bounds:
-    """What stands before and after the colon; it must not change the state."""
-    found = []
-    for end in (where.lower, where.upper):
-        value = None if end is None else run.quiet(end, "an index that", frame)
-        if isinstance(value, Value) and isinstance(value.type, types.OptionalType):
-            assert end is not None
-            raise run.refuse(f"{ast.unparse(end)}, which may be None, in a slice", "ask for None before", end, frame)
-        found.append(None if end is None or is_none(value) else run.number(value, end, frame))
-    return found[0], found[1]
-
-
-def _kept(run: Evaluator, queue: Value, bounds: Bounds, is_inside: bool) -> Value:
+def sliced(run: Evaluator, queue: Value, bounds: Bounds, is_inside: bool = True) -> Value:
     """A queue of the elements inside of a slice, or of all others."""
     terms, of = run.terms, queue.type
     assert isinstance(of, types.FifoType)
-    length, (lower, upper) = terms.length(queue.leaf), bounds
-    start = terms.int(0) if lower is None else _from_end(run, lower, length)
-    end = length if upper is None else _from_end(run, upper, length)
-    held = []
-    for k, (packed, there) in enumerate(queue_elements(terms, queue.leaf, of.capacity)):
-        inside = terms.and_(terms.le(start, terms.int(k)), terms.lt(terms.int(k), end))
-        held.append((packed, terms.and_(there, inside if is_inside else terms.not_(inside))))
-    return Value(of, (queue_of(terms, of.of.bits, of.capacity, held),))
+    entries = queue_elements(terms, queue.leaf, of.capacity)
+    inside = in_slice(run, bounds, terms.length(queue.leaf), [terms.int(k) for k in range(len(entries))])
+    held = [
+        (packed, terms.and_(there, is_in if is_inside else terms.not_(is_in)))
+        for (packed, there), is_in in zip(entries, inside, strict=True)
+    ]
+    return Value(of, (queue_of(terms, of.of.bits, of.capacity, held[::-1] if is_inside and bounds[2] < 0 else held),))
+
+
+def push(run: Evaluator, target: Place | Box, packed: Expr, problem: str, node: Node) -> None:
+    """Put a packed element at the tail of a queue; a full one is a fault of the model."""
+    terms, queue = run.terms, run.rvalue(target, node)
+    run.check(terms.lt(terms.length(queue.leaf), terms.int(queue.type.capacity)), problem, node)
+    run.update(target, 0, lambda held: terms.push(held, packed), node)
+
+
+def put(run: Evaluator, target: Place | Box, item: Value, problem: str, node: Node) -> None:
+    """Put an element into a bag; a full one is a fault of the model."""
+    with run.context.commuting("put"):
+        bag, room = bag_add(run.terms, run.rvalue(target, node), item)
+        run.check(room, problem, node)
+        run.write(target, bag, node)
+
+
+def _append(run: Evaluator, receiver: Any, node: Node, item: Any, /) -> Any:
+    of = run.peek(receiver).type
+    packed = pack(run.terms, run.convert(item, of.of, node))
+    push(run, run.changeable(receiver, node), packed, f"a queue of capacity {of.capacity} is full", node)
+    return NONE
+
+
+def _popleft(run: Evaluator, receiver: Any, node: Node) -> Value:
+    terms, target = run.terms, run.changeable(receiver, node)
+    held = run.rvalue(target, node)
+    run.context.look_inside(held)
+    run.check(terms.lt(terms.int(0), terms.length(held.leaf)), "an empty queue has no head", node)
+    head = unpack(terms, held.type.of, terms.item(held.leaf, terms.int(0)))
+    run.update(target, 0, terms.pop, node)
+    return head
+
+
+def _remove(run: Evaluator, receiver: Any, node: Node, item: Any, /) -> Any:
+    """Take the first of such elements out of a queue."""
+    terms, target, of = run.terms, run.changeable(receiver, node), run.peek(receiver).type
+    packed, queue = pack(terms, run.convert(item, of.of, node)), run.rvalue(target, node).leaf
+    hits = [
+        terms.and_(terms.lt(terms.int(k), terms.length(queue)), terms.eq(terms.item(queue, terms.int(k)), packed))
+        for k in range(of.capacity)
+    ]
+    run.check(terms.or_(*hits), "the element is not in the queue", node)
+    first = terms.int(len(hits) - 1)
+    for k in range(len(hits) - 2, -1, -1):
+        first = terms.ite(hits[k], terms.int(k), first)
+    run.update(target, 0, lambda old: terms.without(old, first), node)
+    return NONE
+
+
+def _clear(run: Evaluator, receiver: Any, node: Node) -> Any:
+    run.write(run.changeable(receiver, node), first_value(run.terms, run.peek(receiver).type), node)
+    return NONE
+
+
+def _add(run: Evaluator, receiver: Any, node: Node, item: Any, /) -> Any:
+    of = run.peek(receiver).type
+    problem = f"a bag of at most {of.most} elements is full"
+    put(run, run.changeable(receiver, node), run.convert(item, of.of, node), problem, node)
+    return NONE
+
+
+def _take(run: Evaluator, receiver: Any, node: Node, item: Any, /) -> Any:
+    target, got = run.changeable(receiver, node), run.convert(item, run.peek(receiver).type.of, node)
+    bag, found = bag_remove(run.terms, run.rvalue(target, node), pack(run.terms, got))
+    run.check(found, "the element is not in the bag", node)
+    run.write(target, bag, node)
+    return NONE
+
+
+METHODS: dict[str, Callable[..., Any]] = lists.METHODS | {
+    "append": _append,
+    "appendleft": lists.appendleft,
+    "popleft": _popleft,
+    "remove": _remove,
+    "clear": _clear,
+}
+
+OF_BAGS: dict[str, Callable[..., Any]] = {"add": _add, "remove": _take, "clear": _clear, "count": METHODS["count"]}

@@ -1,118 +1,156 @@
-"""Symbolic execution of a model's Python: what is in square brackets."""
+"""What is in square brackets: elements and slices, as they are read, assigned and deleted."""
 
 from __future__ import annotations
 
-import ast
-from typing import TYPE_CHECKING, Any
+import operator
+from typing import Any
 
-from conclave.compiler import comparison, queues
-from conclave.compiler.conversion import Conversion, convert
-from conclave.compiler.expr import Expr
-from conclave.compiler.symbolic_values import Display, Method, Place, Static, Value, describe, from_plain, scalar_index
+from conclave.compiler import dicts, lists, queues, sequences
+from conclave.compiler.comparison import is_string
+from conclave.compiler.evaluator import Evaluator
+from conclave.compiler.iteration import listed
+from conclave.compiler.iterators import known_number
+from conclave.compiler.sequences import Bounds
+from conclave.compiler.symbolic_values import (
+    Alias,
+    Box,
+    Cases,
+    Frame,
+    Method,
+    Place,
+    Static,
+    Value,
+    describe,
+    is_dict,
+    is_instance_type,
+    is_none,
+    is_of,
+    is_sequence,
+)
+from conclave.compiler.tabulation import tabulated
+from conclave.frontend.core import Attribute, Index, Slice
 from conclave.language import types
 
-if TYPE_CHECKING:
-    from conclave.compiler.evaluate import Evaluator, Frame
+
+def key_of(run: Evaluator, base: Any, node: Index, frame: Frame) -> Any:
+    """What stands in the brackets."""
+    if isinstance(base, (Place, Alias)):
+        return run.quiet(node.index, "an index that", frame)
+    return run.keep(node.index, frame)
 
 
-def subscript(run: Evaluator, node: ast.Subscript, frame: Frame) -> Any:
-    """An element of a map, queue, tuple or constant ``dict``."""
-    base = run.evaluate(node.value, frame)
-    if isinstance(node.ctx, ast.Store) and isinstance(base, (Display, Static)):
-        refuse_change(run, node.value, frame)
-    if isinstance(node.slice, ast.Slice):
-        return queues.part(run, base, node, node.slice, frame)
-    in_state = isinstance(base, Place)
-    index = run.quiet(node.slice, "an index that", frame) if in_state else run.value(node.slice, frame)
-    base = run.present(base, "None cannot be indexed", node, frame)
-    if isinstance(base, Display) and not base.is_set:
-        return _pick(run, base, index, node, frame)
-    if isinstance(base, Static) and isinstance(base.value, dict) and base.value:
-        return look_up(run, base.value, index, None, node, frame)
-    if isinstance(base, (Place, Value)) and isinstance(base.type, types.FifoType):
-        return queues.element(run, base, index, node, frame)
-    if not isinstance(base, (Place, Value)) or not isinstance(base.type, types.MapType):
-        remedy = "index a Map, a Fifo, a tuple or a constant dict"
-        if isinstance(base, Method):
-            remedy = f"call it; if {base.name} is a variable too, one of the two needs another name"
-        if isinstance(base, Static) and isinstance(base.value, types.Type):
-            raise run.refuse(f"{ast.unparse(node.value)} is a type, not a variable", _small(node.value), node, frame)
-        raise run.refuse(f"{describe(base)} cannot be indexed", remedy, node, frame)
-    domain = base.type.domain
-    try:
-        key = convert(
-            run.terms,
-            index,
-            domain,
-            lambda holds, problem: run.check(holds, f"{problem}, the domain of the map", node, frame),
+def element(run: Evaluator, base: Any, key: Any, node: Index) -> Any:
+    """``base[key]``."""
+    if is_of(base, types.MapType):  # as most are
+        return dicts.map_entry(run, base, key, node)
+    if isinstance(base, (Place, Alias, Value)) and is_instance_type(base.type):
+        base = run.rvalue(base, node)
+    if type(run.peek(base)) is Cases:
+        return run.each_object(base, lambda one: element(run, one, key, node), node)
+    base = run.present(base, "None cannot be indexed", node)
+    content = run.peek(base)
+    if is_of(content, types.MapType):
+        return dicts.map_entry(run, base, key, node)
+    if is_of(content, types.FifoType):
+        return queues.element(run, base, key, node)
+    if is_dict(content):
+        return dicts.look_up(run, base, key, node)
+    if is_sequence(content):
+        held = run.context.inside_of(base, lists.part_asked(key)) if isinstance(base, Box) else content
+        return sequences.element(run, held, key, node)
+    if isinstance(base, Static) and isinstance(base.value, range):
+        return sequences.element(run, listed(run, base, node), key, node)
+    if is_string(content) or run.enum_of(base):
+        return (
+            tabulated(run, operator.getitem, [base, key], node)
+            if is_string(content)
+            else tabulated(run, base.value.__getitem__, [key], node)
         )
-    except Conversion as problem:
-        raise run.refuse(str(problem), f"keys of this map are of {domain}", node, frame) from None
-    return element(run, base, scalar_index(run.terms, domain, key.leaf))
+    raise _no_index(run, base, node)
 
 
-def _small(name: ast.expr) -> str:
-    """The remedy for a variable whose name looks like that of a type."""
-    plain = name.attr if isinstance(name, ast.Attribute) else ast.unparse(name)
-    return f"a name with a capital letter declares a type: call the variable {plain[:1].lower()}{plain[1:]}"
+def _no_index(run: Evaluator, base: Any, node: Index | Slice) -> Exception:
+    if isinstance(base, Static) and isinstance(base.value, types.Type):
+        plain = node.base.name if isinstance(node.base, Attribute) else node.base.text
+        remedy = f"a name with a capital letter declares a type: call the variable {plain[:1].lower()}{plain[1:]}"
+        if base.value.is_scalar:
+            remedy = f"for its values by index, write list({node.base.text})"
+        return run.refuse(f"{node.base.text} is a type, not a variable", remedy, node)
+    remedy = "index a map, a queue, a list, a tuple or a dict; make a list of others: list(...)"
+    if isinstance(base, Method):
+        remedy = f"call it; if {base.name} is a variable too, one of the two needs another name"
+    return run.refuse(f"{describe(base)} cannot be indexed", remedy, node)
 
 
-def refuse_change(run: Evaluator, changed: ast.expr, frame: Frame) -> None:
-    """Refuse to change what has a name in the class or in its file, and is no variable."""
-    text = ast.unparse(changed)
-    if isinstance(changed, ast.Attribute) or (isinstance(changed, ast.Name) and changed.id not in frame.names):
-        raise run.refuse(
-            f"{text} is a constant, which no rule changes",
-            f"declare a variable: {text.removeprefix('self.').lower()} = Map(...), Set(...) or Fifo(...)",
-            changed,
-            frame,
+def assign(run: Evaluator, base: Any, key: Any, value: Any, node: Index) -> None:
+    """``base[key] = value``."""
+    base = run.present(base, "None cannot be indexed", node)
+    content = run.peek(base)
+    if isinstance(base, Static) and isinstance(base.value, types.Type):
+        remedy = f"declare a variable: {node.base.text.removeprefix('self.').lower()} = Map(...), Set(...) or Fifo(...)"
+        raise run.refuse(f"{node.base.text} is a constant, which no rule changes", remedy, node.base)
+    if is_of(content, types.MapType):
+        store(run, dicts.map_entry(run, run.changeable(base, node), key, node), value, node)
+    elif is_dict(content):
+        dicts.assign(run, base, key, value, node)
+    elif is_sequence(content) or is_of(content, types.FifoType):
+        lists.assign_element(run, base, key, value, node)
+    else:
+        raise _no_index(run, base, node)
+
+
+def store(run: Evaluator, place: Place, value: Any, node: Index | Attribute, in_place: bool = False) -> None:
+    """Assign to a part of the state."""
+    if isinstance(place.type, types.MapType) and is_of(value, types.IntType):
+        problem = f"{node.text} has a value for each key, not one for all"
+        raise run.refuse(problem, f"name the key: {node.text}[i] = ...", node)
+    run.write(place, value, node, in_place)
+
+
+def bounds_of(run: Evaluator, node: Slice, frame: Frame) -> Bounds:
+    """What stands between the colons; it must not change the state."""
+    found = []
+    for end in (node.lower, node.upper, node.step):
+        value = None if end is None else run.quiet(end, "an index that", frame)
+        if end is not None and is_of(value, types.OptionalType):
+            raise run.refuse(f"{end.text}, which may be None, in a slice", f"write {end.text} or 0", end)
+        found.append(None if is_none(value) else value)
+    lower, upper = (None if one is None else run.number(one, node) for one in found[:2])
+    step = 1 if found[2] is None else known_number(run, found[2], "a step of a slice", node)
+    if step == 0:
+        raise run.refuse("a slice with a step of 0", "use another step", node)
+    return lower, upper, step
+
+
+def part(run: Evaluator, base: Any, bounds: Bounds, node: Slice) -> Any:
+    """``base[a:b]``."""
+    value = run.rvalue(run.present(base, "None cannot be indexed", node), node)
+    if isinstance(value, Cases):
+        return run.each(value, lambda one: part(run, one, bounds, node), node)
+    if is_of(value, types.FifoType):
+        return run.box(queues.sliced(run, value, bounds))
+    if not is_sequence(value):
+        raise run.refuse(f"a slice of {describe(base)}", "make a list of its elements first: list(...)", node)
+    found = sequences.sliced(run, value, bounds, node)
+    return run.box(found) if found.kind == "list" else found
+
+
+def delete(run: Evaluator, base: Any, where: Any, node: Index | Slice) -> None:
+    """``del base[key]`` and ``del base[a:b]``."""
+    base = run.present(base, "None cannot be indexed", node)
+    content, is_slice = run.peek(base), isinstance(node, Slice)
+    if is_of(content, types.FifoType):
+        target = run.changeable(base, node)
+        if is_slice:
+            run.write(target, queues.sliced(run, run.rvalue(target, node), where, is_inside=False), node)
+        else:
+            queues.delete(run, target, where, node)
+    elif is_sequence(content) and is_slice:
+        lists.delete_slice(run, base, where, node)
+    elif is_sequence(content) or (is_dict(content) and not is_slice):
+        (dicts.pop if is_dict(content) else lists.pop)(run, base, node, where)
+    else:
+        remedy = (
+            "a map keeps all its keys: assign None" if is_of(content, types.MapType) else "use discard, remove or clear"
         )
-
-
-def look_up(run: Evaluator, table: dict[Any, Any], index: Any, otherwise: Any, node: ast.AST, frame: Frame) -> Any:
-    """The entry of a constant ``dict``, or ``otherwise``: without that, a key it does not have is a fault."""
-    terms = run.terms
-    hits = [comparison.equal(run, index, from_plain(terms, key), node, frame) for key in table]
-    entries = [run.static(value, node, frame) for value in table.values()]
-    found = otherwise
-    if otherwise is None:
-        run.check(terms.or_(*hits), "the dict has no such key", node, frame)
-        found = entries[-1]
-    for hit, entry in zip(reversed(hits), reversed(entries), strict=True):
-        found = run.choose(hit, entry, found, node, frame)
-    return found
-
-
-def _pick(run: Evaluator, base: Display, index: Any, node: ast.Subscript, frame: Frame) -> Any:
-    """An element of a tuple; as in Python, a negative index counts from the end."""
-    terms, size = run.terms, len(base.items)
-    k = run.number(index, node.slice, frame)
-    inside = terms.and_(terms.le(terms.int(-size), k), terms.lt(k, terms.int(size)))
-    run.check(inside, f"a tuple of {size} has no element with this index", node, frame)
-    if inside is terms.false:
-        return base.items[0] if size else Static(None)
-    if k.is_const:
-        return base.items[k.data]
-    k = terms.narrow(terms.ite(terms.lt(k, terms.int(0)), terms.add(k, terms.int(size)), k), 0, size - 1)
-    found = base.items[-1]
-    for at in range(size - 2, -1, -1):
-        found = run.choose(terms.eq(k, terms.int(at)), base.items[at], found, node, frame)
-    return found
-
-
-def element(run: Evaluator, base: Place | Value, k: Expr) -> Place | Value:
-    """The element of a map at place ``k`` of its domain."""
-    of = base.type
-    assert isinstance(of, types.MapType)
-    width, count = len(of.of.leaves), len(of.keys)
-    if isinstance(base, Value):
-        parts = [base.leaves[j * width : (j + 1) * width] for j in range(count)]
-        return Value(of.of, tuple(run.terms.pick(k, [part[j] for part in parts]) for j in range(width)))
-    text = f"{base.text}[{of.domain.show(of.keys[k.data]) if k.is_const else '...'}]"
-    if k.is_const:
-        return base.part(of.of, k.data * width, text)
-    rows = tuple(row[j * width : (j + 1) * width] for row in base.rows for j in range(count))
-    selector = k
-    if base.selector is not None:
-        selector = run.terms.add(run.terms.mul(base.selector, run.terms.int(count)), k)
-    return Place(of.of, selector, rows, text, base.optional)
+        raise run.refuse(f"del of an element of {describe(base)}", remedy, node)

@@ -3,13 +3,16 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from enum import Enum
 from functools import lru_cache
+from itertools import count
 from typing import Any, NamedTuple
 
 from conclave.compiler.expr import Expr, Kind, Terms
+from conclave.frontend import core
 from conclave.language import types
+from conclave.language.data_types import ClassType, UnionType, WideSetType, field_names, is_record_class
 from conclave.language.types import FifoLeaf, ScalarLeaf, Type
 
 
@@ -42,16 +45,67 @@ class Static:
 
 @dataclass(frozen=True)
 class Display:
-    """A tuple or set written out: ``(a, b)``, ``{a, b}``."""
+    """A tuple, list, set, dict or record of Python's own, item by item.
+
+    there: whether each item is in it; None if all are. The items of a dict are pairs, and no two that are there have
+    the same key. Those of a set may repeat. is_ordered: False if Python may have them in another order. cls: the class
+    of a record or named tuple, or ``Counter``. missing: what makes the value for a key that a ``defaultdict`` lacks.
+    """
 
     items: tuple[Any, ...]
-    is_set: bool = False
+    kind: str = "tuple"
+    there: tuple[Expr, ...] | None = None
+    is_ordered: bool = True
+    cls: Any = None
+    missing: Any = None
+
+    def entries(self, terms: Terms) -> list[tuple[Any, Expr]]:
+        """Each item, with whether it is there."""
+        return list(zip(self.items, self.there or [terms.true] * len(self.items), strict=True))
+
+    def holding(self, entries: Sequence[tuple[Any, Expr]], is_ordered: bool = True) -> Display:
+        """A collection of this kind with other items."""
+        kept = [(item, there) for item, there in entries if there.high]
+        there = None if all(one.low for _, one in kept) else tuple(one for _, one in kept)
+        is_ordered = len(kept) < 2 or (is_ordered and self.is_ordered and self.kind != "set")
+        return Display(tuple(item for item, _ in kept), self.kind, there, is_ordered, self.cls, self.missing)
+
+
+LIST, SET, DICT = Display((), "list"), Display((), "set"), Display((), "dict")
+
+
+@dataclass(frozen=True)
+class Cases:
+    """One of several things that have no common type, each with the condition under which it is the one."""
+
+    cases: tuple[tuple[Any, Expr], ...]
+
+
+NOTHING = Cases(())
+"""The result of what always goes wrong. Nobody gets to use it, so it fits anywhere."""
+
+
+BOXES = count()
+"""Numbers boxes in the order in which they are made."""
+
+
+@dataclass(frozen=True, eq=False)
+class Box:
+    """A list, set, dict or record that may change, and is no part of the state. ``Context.inside_of`` has its content.
+
+    born: the path on which it was made. constant: what it is called if it belongs to the class or to its file.
+    """
+
+    first: Any
+    born: Expr
+    constant: str | None = None
+    number: int = field(default_factory=BOXES.__next__)
 
 
 class Place(NamedTuple):
     """A part of a variable: for each value of ``selector`` (None: one only) a row with the cells of its leaves.
 
-    ``optional``: it exists only where some optional value holds something.
+    ``optional``: it exists only where some optional value holds something. ``depth``: inside of how many others.
     """
 
     type: Type
@@ -59,12 +113,74 @@ class Place(NamedTuple):
     rows: tuple[tuple[int, ...], ...]
     text: str
     optional: bool = False
+    depth: int = 0
 
-    def part(self, of: Type, start: int, text: str, optional: bool = False) -> Place:
+    def part(self, of: Type, start: int, text: str) -> Place:
         """The part of type ``of`` whose leaves begin at leaf ``start``."""
         end = start + len(of.leaves)
-        rows = tuple(row[start:end] for row in self.rows)
-        return Place(of, self.selector, rows, text, self.optional or optional)
+        return Place(of, self.selector, tuple(row[start:end] for row in self.rows), text, self.optional, self.depth + 1)
+
+
+@dataclass(eq=False)
+class Alias:
+    """A part of the state as a local name holds it: see ``aliases``.
+
+    copy: what it held when it was read. since: how many changes the step had made by then. whole: the alias that it
+    was read from.
+    """
+
+    place: Place
+    copy: Value
+    since: int
+    whole: Alias | None = None
+
+    @property
+    def type(self) -> Type:
+        """The type of what it stands for."""
+        return self.place.type
+
+
+@dataclass(eq=False)
+class Frame:
+    """The local names of a function or generator that is being executed, and the frame around it, if any."""
+
+    function: core.Function
+    names: dict[str, Any]
+    start: Expr
+    """The path on which the statement at hand has begun."""
+    around: Frame | None = None
+    is_generator: bool = False
+    is_captured: bool = False
+    """Whether a function or generator may read the names later."""
+
+
+@dataclass(eq=False)
+class Closure:
+    """An inner function, with the frame around it."""
+
+    function: core.Function
+    around: Frame
+    defaults: dict[str, Any]
+
+
+@dataclass(eq=False)
+class Stream:
+    """Elements that are computed as they are asked for: a generator, or a view such as ``d.items()``.
+
+    produce: takes what ``iteration.visit`` takes after the collection, and returns what that returns. is_view: it can
+    be gone through again. is_ordered: as far as is known before.
+    """
+
+    produce: Callable[..., bool]
+    is_ordered: bool = True
+    is_view: bool = False
+    used: list[Expr] = field(default_factory=list)
+    """The paths on which it has been gone through."""
+
+
+@dataclass(frozen=True)
+class Text:
+    """A string that is only good for printing."""
 
 
 @dataclass(frozen=True)
@@ -83,9 +199,10 @@ class NetworkReference:
 
 @dataclass(frozen=True)
 class Clash:
-    """What a local name stands for that has values of different types on different paths: nobody may ask for it."""
+    """What a local name stands for whose value cannot be told: nobody may ask for it."""
 
     problem: str
+    remedy: str
 
 
 @dataclass(frozen=True)
@@ -99,6 +216,8 @@ class Method:
 
 def constant(terms: Terms, of: Type, plain: Any) -> Value:
     """A plain value of the type as a compiled value."""
+    if type(of) is types.IntType:  # as most are
+        return Value(of, (terms.int(int(plain)),))
     leaves = []
     for leaf, number in zip(of.leaves, of.split(plain), strict=True):
         if isinstance(leaf, FifoLeaf):
@@ -123,7 +242,7 @@ def bool_leaves(of: Type) -> tuple[bool, ...]:
         return bool_leaves(of.of) * len(of.keys)
     if isinstance(of, types.OptionalType) and not of.is_scalar:
         return (True, *bool_leaves(of.of))
-    return (False,) * len(of.leaves)
+    return (isinstance(of, WideSetType),) * len(of.leaves)
 
 
 def typed_leaves(terms: Terms, of: Type, leaves: Sequence[Expr]) -> list[Expr]:
@@ -133,21 +252,37 @@ def typed_leaves(terms: Terms, of: Type, leaves: Sequence[Expr]) -> list[Expr]:
 
 def from_plain(terms: Terms, value: Any) -> Any:
     """What a Python object met while compiling stands for: a value of the language, or a ``Static``."""
+    if type(value) is int:
+        return integer(terms.int(value))
     if isinstance(value, Enum):
-        of = types.EnumType(type(value))
+        of = _members(type(value))
         return Value(of, (terms.int(of.index(value)),))
     if isinstance(value, bool):
         return truth(terms.bool(value))
     if isinstance(value, int):
         return integer(terms.int(value))
+    if isinstance(value, str) or value is None:
+        return Static(value)
+    if is_record_class(cls := type(value)):
+        fields = tuple(from_plain(terms, getattr(value, name)) for name in field_names(cls))
+        return instance(cls, fields)
     if isinstance(value, tuple | list):
-        return Display(tuple(from_plain(terms, item) for item in value))
+        return Display(tuple(from_plain(terms, item) for item in value), "list" if isinstance(value, list) else "tuple")
     if isinstance(value, frozenset | set):
-        return Display(tuple(from_plain(terms, item) for item in sorted(value, key=repr)), is_set=True)
+        return SET.holding([(from_plain(terms, item), terms.true) for item in sorted(value, key=repr)])
+    if isinstance(value, dict):
+        return Display(tuple(from_plain(terms, item) for item in value.items()), "dict")
     return Static(value)
 
 
+def instance(cls: type, fields: tuple[Any, ...]) -> Display:
+    """An instance of a dataclass, of a named tuple or of ``tuple``."""
+    return Display(fields, "tuple" if issubclass(cls, tuple) else "record", cls=None if cls is tuple else cls)
+
+
+NONE = Static(None)
 _BOOL = types.BoolType()
+_members: Callable[[Any], types.EnumType] = lru_cache(maxsize=1024)(types.EnumType)
 _numbers = lru_cache(maxsize=4096)(types.IntType)
 
 
@@ -170,6 +305,12 @@ def scalar_index(terms: Terms, of: Type, leaf: Expr) -> Expr:
 def place_in_type(terms: Terms, value: Value) -> Expr:
     """The place, from 0, of a value in the order of its type, whose values are numbered."""
     of = value.type
+    if isinstance(of, UnionType):
+        place, before = terms.int(0), 0
+        for one, is_it in variants_of(terms, value):
+            place = terms.ite(is_it, terms.add(place_in_type(terms, one), terms.int(before)), place)
+            before += one.type.size
+        return place
     if isinstance(of, types.RecordType):
         place = terms.int(0)
         for k, part in enumerate(of.types):
@@ -206,6 +347,62 @@ def field_of(value: Value, k: int) -> Value:
     return Value(of.types[k], value.leaves[of.starts[k] : of.starts[k + 1]])
 
 
+def variants_of(terms: Terms, value: Value) -> list[tuple[Value, Expr]]:
+    """A value of a union as one of each of its classes, with whether it is of that class."""
+    of = value.type
+    assert isinstance(of, UnionType)
+    found = []
+    for k, (variant, places) in enumerate(zip(of.variants, of.places, strict=True)):
+        parts = (field_of(value, place) for place in places)
+        inner = (
+            one if one.type == own else unwrap(terms, one)[0] for one, own in zip(parts, variant.types, strict=True)
+        )
+        leaves = tuple(leaf for one in inner for leaf in one.leaves)
+        found.append((Value(variant, leaves), terms.eq(value.leaf, terms.int(k))))
+    return found
+
+
+def is_instance_type(of: Type) -> bool:
+    """Whether rules see the values of a type as instances that never change, or None."""
+    inner = of.of if isinstance(of, types.OptionalType) else of
+    return isinstance(inner, UnionType) or (isinstance(inner, ClassType) and inner.is_frozen)
+
+
+def opened(terms: Terms, value: Value) -> Any:
+    """A value whose type is a class or a union of classes as the instance that it is; any other as it is."""
+    of = value.type
+    if isinstance(of, ClassType):
+        return instance(of.cls, tuple(seen(terms, field_of(value, k)) for k in range(len(of.types))))
+    if isinstance(of, UnionType):
+        cases = [(opened(terms, one), is_it) for one, is_it in variants_of(terms, value)]
+    elif is_instance_type(of):
+        inner, present = unwrap(terms, value)
+        inside = cases_of(terms, opened(terms, inner))
+        cases = [(NONE, terms.not_(present)), *((one, terms.and_(present, is_it)) for one, is_it in inside)]
+    else:
+        return value
+    return one_of(cases)
+
+
+def seen(terms: Terms, value: Value) -> Any:
+    """A value as rules see it."""
+    return opened(terms, value) if isinstance(value.type, _COMPOUND) and is_instance_type(value.type) else value
+
+
+_COMPOUND = (types.RecordType, types.OptionalType)
+
+
+def cases_of(terms: Terms, value: Any) -> Sequence[tuple[Any, Expr]]:
+    """All that something may be, each with the condition for that."""
+    return value.cases if isinstance(value, Cases) else [(value, terms.true)]
+
+
+def one_of(cases: Sequence[tuple[Any, Expr]]) -> Any:
+    """The inverse of ``cases_of``."""
+    possible = tuple(case for case in cases if case[1].high)
+    return possible[0][0] if len(possible) == 1 else Cases(possible)
+
+
 def first_value(terms: Terms, of: Type) -> Value:
     """The first value of a type."""
     return constant(terms, of, of.first)
@@ -218,7 +415,24 @@ def is_set(value: Any) -> bool:
 
 def is_set_display(value: Any) -> bool:
     """Whether ``value`` is a set written out."""
-    return isinstance(value, Display) and value.is_set
+    return isinstance(value, Display) and value.kind == "set"
+
+
+def is_sequence(value: Any) -> bool:
+    """Whether ``value`` is a tuple, a list or a queue."""
+    if isinstance(value, Value):
+        return isinstance(value.type, types.FifoType)
+    return isinstance(value, Display) and value.kind in ("tuple", "list")
+
+
+def is_dict(value: Any) -> bool:
+    """Whether ``value`` is a dict of Python's own."""
+    return isinstance(value, Display) and value.kind == "dict"
+
+
+def is_of(value: Any, kind: Any) -> bool:
+    """Whether something is a value or a part of the state whose type is of some class."""
+    return isinstance(value, (Value, Place, Alias)) and isinstance(value.type, kind)
 
 
 def is_none(value: Any) -> bool:
@@ -234,11 +448,19 @@ def describe(value: Any) -> str:
     if is_none(value):
         return "None"
     if isinstance(value, Display):
-        return "a set written out" if value.is_set else "a tuple"
-    if isinstance(value, Place):
-        return value.text
+        return f"a {value.cls.__name__ if value.cls else value.kind}"
+    if isinstance(value, Place | Alias):
+        return (value.place if isinstance(value, Alias) else value).text
+    if isinstance(value, Box):
+        return describe(value.first)
+    if isinstance(value, Cases):
+        return " or ".join(list(dict.fromkeys(describe(one) for one, _ in value.cases))[:4]) or "nothing"
+    if isinstance(value, Closure | Stream | Text):
+        return {Closure: "a function", Stream: "an iterator", Text: "a formatted string"}[type(value)]
     if isinstance(value, Static) and isinstance(value.value, str):
         return f"the text {value.value!r}"
+    if isinstance(value, Static) and isinstance(value.value, float):
+        return "a fraction"
     if isinstance(value, Static) and isinstance(value.value, types.Type):
         return f"the type {value.value}"
     if isinstance(value, Static):

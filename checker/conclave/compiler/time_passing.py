@@ -2,34 +2,32 @@
 
 from __future__ import annotations
 
-import ast
-from typing import TYPE_CHECKING, Any
+from collections.abc import Sequence
+from typing import Any
 
-from conclave.compiler.symbolic_values import Static, Value, truth
-
-if TYPE_CHECKING:
-    from conclave.compiler.evaluate import Evaluator, Frame
+from conclave.compiler.evaluator import Evaluator
+from conclave.compiler.symbolic_values import NONE, Static, Value, truth
 
 
-def timers_run(run: Evaluator, node: ast.Call, frame: Frame) -> Value:
+def timers_run(run: Evaluator, arguments: Sequence[Any]) -> Value:
     """Whether any timer runs, or any that follows a clock."""
     terms, current = run.terms, run.context.current
-    return truth(terms.or_(*(terms.lt(terms.int(0), current(cell)) for cell in _cells(run, node, frame))))
+    return truth(terms.or_(*(terms.lt(terms.int(0), current(cell)) for cell in _cells(run, arguments))))
 
 
-def count_down(run: Evaluator, node: ast.Call, frame: Frame) -> Static:
+def count_down(run: Evaluator, arguments: Sequence[Any]) -> Static:
     """Every timer that runs goes down by one, or every one that follows a clock."""
     terms, context = run.terms, run.context
-    for cell in _cells(run, node, frame):
+    for cell in _cells(run, arguments):
         left = context.current(cell)
         less = terms.narrow(terms.sub(left, terms.int(1)), 0, left.high)
         context.put(cell, terms.ite(terms.lt(terms.int(0), left), less, left))
-    return Static(None)
+    return NONE
 
 
-def _cells(run: Evaluator, node: ast.Call, frame: Frame) -> list[int]:
+def _cells(run: Evaluator, arguments: Sequence[Any]) -> list[int]:
     """The cells of the timers that a call is about: of all, or of those that follow a clock."""
-    clocks = [_known(run.value(argument, frame)) for argument in node.args[1:]]
+    clocks = [_known(argument) for argument in arguments[1:]]
     places = run.context.cells.places
     return [
         places[timer.variable].rows[0][timer.leaf]

@@ -27,6 +27,8 @@ BUILTINS = {
     "int": "number",
     "range": "start, stop, step",
     "isinstance": "value, classes",
+    "type": "value",
+    "match_argument": "value, class, place",  # the field that a class pattern has at a place
     "is_sequence": "value",  # whether a sequence pattern may match it
     "iter": "collection",
     "enumerate": "collection, start",
@@ -48,7 +50,7 @@ BUILTINS = {
 """The names of ``core.Builtin``, with their arguments."""
 
 _COMPUTED = (pow, round, float, str, repr, bin, ord, chr)
-_LEVELS = ("debug", "info", "warning", "error", "exception", "critical", "log")
+LOG_LEVELS = ("debug", "info", "warning", "error", "exception", "critical", "log")
 _OPERATORS: dict[Any, core.Operator] = {
     operator.add: "+",
     operator.sub: "-",
@@ -68,7 +70,7 @@ def is_computed(function: Any) -> bool:
 def is_logging(function: Any) -> bool:
     """Whether a function writes a line to a log."""
     logging = sys.modules.get("logging")  # whoever logs has imported it
-    if logging is None or getattr(function, "__name__", None) not in _LEVELS:
+    if logging is None or getattr(function, "__name__", None) not in LOG_LEVELS:
         return False
     is_method = isinstance(getattr(function, "__self__", None), logging.Logger | logging.LoggerAdapter)
     return is_method or function is getattr(logging, function.__name__)
@@ -159,9 +161,13 @@ class _Forms:
         pairs = (self.tuple_of(Constant(self.at, name), value) for name, value in named.items())
         return core.Display(self.at, "dict", (*first, *pairs))
 
+    def temporary(self) -> Local:
+        return Local(self.at, f"%{self.at.position.line}:{self.at.position.column}")
+
     def fromkeys(self, keys: Expression, value: Expression | None = None, /) -> Expression:
-        pairs = self.each(keys, lambda key: self.tuple_of(key, Local(self.at, "%value")))
-        return core.Let(self.at, "%value", value or Constant(self.at, None), Reduce(self.at, "dict", pairs))
+        held = self.temporary()
+        pairs = self.each(keys, lambda key: self.tuple_of(key, held))
+        return core.Let(self.at, held.name, value or Constant(self.at, None), Reduce(self.at, "dict", pairs))
 
     def range(self, first: Expression, stop: Expression | None = None, step: Expression | None = None, /) -> Expression:
         return self.builtin("range", 0, first, 1) if stop is None else self.builtin("range", first, stop, step or 1)
@@ -181,12 +187,14 @@ class _Forms:
         return Generator(self.at, clauses, inner)
 
     def map(self, function: Expression, over: Expression, /) -> Expression:
-        return self.each(over, lambda one: Call(self.at, function, (one,), ()))
+        held = self.temporary()
+        return core.Let(self.at, held.name, function, self.each(over, lambda one: Call(self.at, held, (one,), ())))
 
     def filter(self, function: Expression, over: Expression, /) -> Expression:
-        one = Local(self.at, "%each")
-        asked = one if self.key(function) is None else Call(self.at, function, (one,), ())
-        return Generator(self.at, (core.Clause(self.at, one, over, (tested(asked),)),), one)
+        held, one = self.temporary(), Local(self.at, "%each")
+        asked = one if self.key(function) is None else Call(self.at, held, (one,), ())
+        kept = Generator(self.at, (core.Clause(self.at, one, over, (tested(asked),)),), one)
+        return core.Let(self.at, held.name, function, kept)
 
     def fold(self, function: Expression, over: Expression, initial: Expression | None = None, /) -> Expression:
         return self.builtin("fold", function, over, self.tuple_of(*([initial] if initial else [])))
@@ -270,6 +278,7 @@ _FORMS: dict[Any, Callable[..., Expression]] = {
     bool: lambda forms, value=None, /: Constant(forms.at, False) if value is None else tested(value),
     range: _Forms.range,
     isinstance: lambda forms, value, classes, /: forms.builtin("isinstance", value, classes),
+    type: _plain("type"),
     iter: _plain("iter"),
     enumerate: _Forms.enumerate,
     reversed: _plain("reversed"),

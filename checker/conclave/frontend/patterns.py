@@ -72,19 +72,14 @@ class Patterns:
 
     def _instance(self, pattern: ast.MatchClass, subject: Expression) -> _Parts:
         at, named = self.at(pattern), self.expression(pattern.cls)
-        cls = self.known(named)
-        if not isinstance(cls, type):
-            remedy = "declare a dataclass at the top of the file, or match a field: match message.kind"
-            return [self.refuse(pattern, f"a pattern for {named.text}, which is no class,", remedy)], []
         is_one = core.Truth(at, Builtin(at, "isinstance", (subject, named)))
-        if cls in (bool, int, str) and len(pattern.patterns) == 1:
+        if self.known(named) in (bool, int, str) and len(pattern.patterns) == 1:
             return self._all([is_one], [(pattern.patterns[0], subject)])
-        names = getattr(cls, "__match_args__", ())[: len(pattern.patterns)]
-        if len(names) < len(pattern.patterns):
-            what = f"a pattern with more fields than {cls.__name__} has"
-            return [self.refuse(pattern, what, f"name the fields: {cls.__name__}(field=...)")], []
-        fields = zip([*pattern.patterns, *pattern.kwd_patterns], [*names, *pattern.kwd_attrs], strict=True)
-        return self._all([is_one], [(inner, core.Attribute(at, subject, name)) for inner, name in fields])
+        fields: list[Expression] = [
+            Builtin(at, "match_argument", (subject, named, Constant(at, k))) for k in range(len(pattern.patterns))
+        ]
+        fields += [core.Attribute(at, subject, name) for name in pattern.kwd_attrs]
+        return self._all([is_one], list(zip([*pattern.patterns, *pattern.kwd_patterns], fields, strict=True)))
 
 
 def _capture(at: Origin, name: str | None, value: Expression) -> list[Expression]:

@@ -5,6 +5,7 @@ from __future__ import annotations
 import ast
 import builtins
 import linecache
+import threading
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import cached_property, lru_cache
@@ -15,6 +16,28 @@ from typing import Any
 from conclave.base.errors import ModelMistake, Position
 from conclave.language.domains import Domain
 from conclave.language.source_places import LIBRARIES, SHIPPED, is_tool
+
+CODE_LOCK = threading.RLock()
+"""Held while the interpreter gives functions other code, which all threads would see."""
+
+_CHANGING = frozenset(
+    {
+        "add",
+        "discard",
+        "remove",
+        "pop",
+        "popleft",
+        "clear",
+        "append",
+        "appendleft",
+        "extend",
+        "insert",
+        "sort",
+        "reverse",
+    }
+    | {f"{name}update" for name in ("", "intersection_", "difference_", "symmetric_difference_")}
+)
+"""The methods that change what they are called on."""
 
 _LEFT_OUT = ("annotation", "ctx", "op")
 
@@ -96,6 +119,21 @@ class FunctionSource:
         """The syntax of the body, level by level, without annotations, contexts and operators."""
         return _all_below(self.body)
 
+    @cached_property
+    def changed_through(self) -> frozenset[str]:
+        """The names through which it changes something: ``me`` in ``me.term += 1`` or ``me.votes.add(j)``."""
+        found = set()
+        for node in self.nodes:
+            if isinstance(node, ast.Call) and isinstance(node.func, ast.Attribute) and node.func.attr in _CHANGING:
+                node = node.func
+            elif not isinstance(node, ast.Attribute | ast.Subscript) or isinstance(node.ctx, ast.Load):
+                continue
+            while isinstance(node, ast.Attribute | ast.Subscript):
+                node = node.value
+            if isinstance(node, ast.Name):
+                found.add(node.id)
+        return frozenset(found)
+
     def position(self, node: ast.AST) -> Position:
         """Where a piece of the syntax stands."""
         place = self._places.get(node)
@@ -129,7 +167,8 @@ def source_of(function: Callable[..., Any]) -> FunctionSource:
         raise ModelMistake(
             f"{function!r} is not a Python function", "call methods of the model or functions of its module"
         )
-    code = function.__code__
+    with CODE_LOCK:
+        code = function.__code__
     file = code.co_filename
     place = Position(file, code.co_firstlineno, 1)
     if iscoroutinefunction(function):

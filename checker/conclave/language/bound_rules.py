@@ -172,11 +172,9 @@ def _method_rule(cls: type, name: str, networks: Mapping[str, Links], resolve: C
     for argument in arguments:
         declaration = mark.parameters[argument]
         of = resolve(declaration)
-        try:
-            _ = of.scalar_leaves
-        except ValueError as problem:
+        if of.holds_queue:
             remedy = "let it range over simple values, and look for the queue in the state"
-            raise ModelMistake(f"parameter {argument} of {name}: {problem}", remedy, place) from None
+            raise ModelMistake(f"parameter {argument} of {name}: {of} holds a Fifo", remedy, place)
         if counters_in(of):
             remedy = "choose a node, and take its number"
             raise ModelMistake(f"parameter {argument} of {name} is an unbounded counter", remedy, place)

@@ -8,7 +8,6 @@ from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterator, Mapping
 from dataclasses import dataclass, replace
-from functools import cache
 from typing import Any
 
 from conclave.base.errors import ModelMistake
@@ -66,11 +65,17 @@ class Counter(Domain[int]):
         return found[0] if is_own else self
 
 
-@cache
 def counters_in(of: Type) -> frozenset[CounterType]:
     """The kinds of endless numbers that occur in the values of a type."""
+    found: frozenset[CounterType] | None = vars(of).get("_counters")  # kept there, as the hash of a type takes long
+    if found is None:
+        found = vars(of)["_counters"] = _counters_in(of)
+    return found
+
+
+def _counters_in(of: Type) -> frozenset[CounterType]:
     if isinstance(of, CounterType):
-        return frozenset({of})
+        return frozenset({replace(of)})
     parts: tuple[Type, ...] = of.types if isinstance(of, types.RecordType) else ()
     if isinstance(of, types.OptionalType | types.MapType | types.BagType | types.FifoType | types.SetType):
         parts = (of.of,)

@@ -7,15 +7,16 @@ classes therefore carry, for type checkers only, the operations of the values th
 from __future__ import annotations
 
 import inspect
-from collections.abc import Callable, Iterable, Iterator, Mapping
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from enum import Enum, Flag
 from functools import lru_cache
 from itertools import combinations
 from types import UnionType
-from typing import TYPE_CHECKING, Any, Generic, TypeVar, Union, cast, get_args, get_origin, overload
+from typing import TYPE_CHECKING, Annotated, Any, Generic, Literal, TypeVar, Union, cast, get_args, get_origin, overload
 
 from conclave.base.errors import ModelFault, ModelMistake, Position
-from conclave.language import types
+from conclave.language import data_types, types
+from conclave.language.annotations import annotations_of
 from conclave.language.expressions import Expression, evaluate
 from conclave.language.sizes import FIRST, INT, NEGATIVE, parts_of, room_of, size_of
 from conclave.language.source_places import here, mistake_here
@@ -26,7 +27,7 @@ K = TypeVar("K")
 V = TypeVar("V")
 
 MOST_KEYS = 10_000
-"""The most elements of the domain of a map."""
+"""The most elements of the domain of a map, or of the type of the elements of a set."""
 
 Bound = int | Expression | Callable[[Any], int]
 
@@ -107,15 +108,41 @@ def declared(of: Any) -> Domain[Any]:
         return Bool
     if of is int:
         return Integer
-    if get_origin(of) in (Union, UnionType) and len(get_args(of)) == 2 and get_args(of)[1] is type(None):
-        return _OptionalOf(get_args(of)[0])  # Status | None
+    found = _of_annotation(of)
+    if found is not None:
+        return found
     if isinstance(of, Expression):
         raise mistake_here(f"{of} is a number, not a type", f"numbers need bounds: Range({of}) holds those below it")
-    remedy = "use Bool, int, Range(...), an Enum class, Optional, Record, Map, Set, Bag or Fifo"
+    remedy = "use Bool, int, Range(...), an Enum class, a dataclass, Optional, Record, Map, Set, Bag or Fifo"
+    if of is str:
+        remedy = 'list the strings: Literal["follower", "leader"]'
     if isinstance(of, int):
         remedy = "numbers need bounds: Range(low, high) holds low, ..., high - 1"
     shown = of.__name__ if isinstance(of, type) else repr(of)
     raise mistake_here(f"{shown} is not a type of the language", remedy)
+
+
+def _of_annotation(of: Any) -> Domain[Any] | None:
+    """The domain for a type as Python writes it in annotations; None if there is none."""
+    origin, parts = get_origin(of), get_args(of)
+    if data_types.is_record_class(of):
+        return _class_record(of)
+    if origin is Annotated:
+        return declared(next((part for part in parts if isinstance(part, Domain)), parts[0]))
+    if origin is Literal:
+        strings = _Strings(tuple(part for part in parts if part is not None))
+        return _OptionalOf(strings) if None in parts else strings
+    if origin in (Union, UnionType):
+        others = [part for part in parts if part is not type(None)]
+        one = declared(others[0]) if len(others) == 1 else Variants(others)
+        return _OptionalOf(one) if len(others) < len(parts) else one
+    if origin in (set, frozenset):
+        return Set(parts[0])
+    if origin is list or (origin is tuple and parts[1:] == (...,)):
+        return Fifo(parts[0])
+    if origin is tuple:
+        return ClassRecord(tuple, {str(k): part for k, part in enumerate(parts)}, {})
+    return Map(*parts) if origin is dict else None
 
 
 def _bound(value: Any, known: Mapping[str, Any], model: Any, what: str) -> int:
@@ -192,6 +219,16 @@ class _EnumClass(Domain[Any]):
         return types.EnumType(self.of)
 
 
+class _Strings(Domain[str]):
+    def __init__(self, strings: tuple[Any, ...]) -> None:
+        if not strings or not all(type(one) is str for one in strings):
+            raise mistake_here("a Literal of something other than strings", "use a Range for numbers, or an Enum")
+        self.strings = strings
+
+    def resolve(self, known: Mapping[str, Any], model: Any) -> types.Type:
+        return data_types.LiteralType(self.strings)
+
+
 class Range(Domain[int]):
     """The whole numbers low, ..., high - 1, as in Python's ``range``; ``Range(n)`` starts at 0."""
 
@@ -259,6 +296,73 @@ Fields = Record
 """A record's value, in annotations."""
 
 
+class ClassRecord(Record):
+    """What a dataclass, a named tuple or ``tuple[...]`` declares. defaults: what fields of a variable start with."""
+
+    def __init__(self, cls: type, fields: Mapping[str, Any], defaults: Mapping[str, Any], /) -> None:
+        self.cls, self.annotations, self.defaults = cls, tuple(fields.values()), defaults
+        self.fields = {name: declared(of) for name, of in fields.items()}
+
+    def resolve(self, known: Mapping[str, Any], model: Any) -> data_types.ClassType:
+        fields = tuple((name, of.resolve(known, model)) for name, of in self.fields.items())
+        return data_types.ClassType(fields, self.cls)
+
+
+def _class_record(cls: type) -> ClassRecord:
+    if (more := data_types.beyond_fields(cls)) is not None:
+        raise mistake_here(f"{cls.__name__} has {more}, so it is more than its fields", f"remove {more}")
+    known = vars(cls).get("__conclave_record__")
+    if known is _BEING_DECLARED:
+        raise mistake_here(f"{cls.__name__} contains itself", "keep the parts in a Fifo or a Map")
+    if isinstance(known, tuple):  # one declaration, so that sizes which are found are the same wherever it is used
+        return cast(ClassRecord, known[0])
+    cls.__conclave_record__ = _BEING_DECLARED  # type: ignore[attr-defined]
+    try:
+        known = (ClassRecord(cls, annotations_of(cls), data_types.field_defaults(cls)),)
+    finally:
+        cls.__conclave_record__ = known  # type: ignore[attr-defined]
+    return known[0]
+
+
+_BEING_DECLARED = object()
+
+
+class Variants(Record):
+    """What ``RequestVote | Vote`` declares. Classes share the room for fields of one name and annotation."""
+
+    def __init__(self, classes: list[Any], /) -> None:
+        if not all(map(data_types.is_record_class, classes)):
+            remedy = "write a frozen dataclass for each kind of value: Ping | Pong"
+            raise mistake_here("a union of types that are no dataclasses or named tuples", remedy)
+        self.variants = [_class_record(cls) for cls in classes]
+        if len({cls.__name__ for cls in classes}) < len(classes):
+            raise mistake_here("a union of two classes with the same name", "rename one of them")
+        self.fields = {"class": _Strings(tuple(cls.__name__ for cls in classes))}
+        self.places: list[tuple[int, ...]] = []
+        written: dict[str, Any] = {}
+        for one in self.variants:
+            names = []
+            for (name, of), annotation in zip(one.fields.items(), one.annotations, strict=True):
+                is_shared = written.setdefault(name, annotation) == annotation
+                names.append(name if is_shared else f"{one.cls.__name__}.{name}")
+                self.fields.setdefault(names[-1], of)
+            self.places.append(tuple(map(list(self.fields).index, names)))
+        self._bare = tuple(self.fields.values())
+        for k, (name, of) in enumerate(self.fields.items()):
+            # A node or a counter that is not there must not count as node 0 or as the number 0.
+            if k and not all(k in places for places in self.places) and not isinstance(of, _Bool | _OptionalOf):
+                self.fields[name] = _OptionalOf(of)
+
+    def resolve(self, known: Mapping[str, Any], model: Any) -> types.Type:
+        fields = tuple((name, of.resolve(known, model)) for name, of in self.fields.items())
+        bare = [of.resolve(known, model) for of in self._bare]
+        variants = tuple(
+            data_types.ClassType(tuple(zip(one.fields, (bare[k] for k in places), strict=True)), one.cls)
+            for one, places in zip(self.variants, self.places, strict=True)
+        )
+        return data_types.UnionType(fields, variants, tuple(self.places))
+
+
 class Map(Domain["Map[K, V]"], Generic[K, V]):
     """A value for every element of ``domain``: a variable of a model, or a type where one is asked for.
 
@@ -286,13 +390,19 @@ class Map(Domain["Map[K, V]"], Generic[K, V]):
 
     if TYPE_CHECKING:
 
+        def keys(self) -> Collection[K]: ...
+        def values(self) -> Collection[V]: ...
+        def items(self) -> Collection[tuple[K, V]]: ...
+        def get(self, key: object, default: Any = None) -> Any: ...
+        def copy(self) -> dict[K, V]: ...
+        def update(self, other: Mapping[K, V]) -> None: ...
         def __getitem__(self, key: K) -> V: ...
         @overload
         def __setitem__(self: Map[K, Set[T]], key: K, value: Set[T] | set[T]) -> None: ...
         @overload
         def __setitem__(self: Map[K, Bag[T]], key: K, value: Bag[T] | tuple[T, ...]) -> None: ...
         @overload
-        def __setitem__(self: Map[K, Fifo[T]], key: K, value: Fifo[T] | tuple[T, ...]) -> None: ...
+        def __setitem__(self: Map[K, Fifo[T]], key: K, value: Fifo[T] | tuple[T, ...] | list[T]) -> None: ...
         @overload
         def __setitem__(self, key: K, value: V) -> None: ...
         def __setitem__(self, key: Any, value: Any) -> None: ...
@@ -315,14 +425,12 @@ class Set(Domain["Set[T]"], Generic[T]):
                 f"a Set of {of}, which is not a simple type",
                 "use a Set of a Range, an Enum or small records, or a Bag",
             )
-        if of.size > types.MOST_PACKED_BITS:
+        if of.size > MOST_KEYS:
             raise ModelMistake(
-                f"a Set over {of.size} possible elements; at most {types.MOST_PACKED_BITS} are possible",
-                "use Map(domain, Bool)"
-                if of.is_scalar
-                else "use a Bag, or keep a set for each value of one field: Map(Node, Set(...))",
+                f"a Set over {of.size} possible elements; at most {MOST_KEYS} are possible",
+                "use a Bag, which has room for a few elements of a large type",
             )
-        return types.SetType(of)
+        return data_types.WideSetType(of) if of.size > types.MOST_PACKED_BITS else types.SetType(of)
 
     if TYPE_CHECKING:
 
@@ -345,6 +453,20 @@ class Set(Domain["Set[T]"], Generic[T]):
         def __gt__(self, other: Set[T] | set[T]) -> bool: ...
         def add(self, element: T) -> None: ...
         def discard(self, element: T) -> None: ...
+        def remove(self, element: T) -> None: ...
+        def pop(self) -> T: ...
+        def copy(self) -> Set[T]: ...
+        def union(self, *others: Iterable[T]) -> Set[T]: ...
+        def intersection(self, *others: Iterable[T]) -> Set[T]: ...
+        def difference(self, *others: Iterable[T]) -> Set[T]: ...
+        def symmetric_difference(self, other: Iterable[T]) -> Set[T]: ...
+        def update(self, *others: Iterable[T]) -> None: ...
+        def intersection_update(self, *others: Iterable[T]) -> None: ...
+        def difference_update(self, *others: Iterable[T]) -> None: ...
+        def symmetric_difference_update(self, other: Iterable[T]) -> None: ...
+        def issubset(self, other: Iterable[T]) -> bool: ...
+        def issuperset(self, other: Iterable[T]) -> bool: ...
+        def isdisjoint(self, other: Iterable[T]) -> bool: ...
         def clear(self) -> None: ...
 
 
@@ -403,12 +525,23 @@ class Fifo(Domain["Fifo[T]"], Generic[T]):
     if TYPE_CHECKING:
 
         def __get__(self, model: object, owner: object) -> Fifo[T]: ...
-        def __set__(self, model: object, value: Fifo[T] | tuple[T, ...]) -> None: ...
+        def __set__(self, model: object, value: Fifo[T] | tuple[T, ...] | list[T]) -> None: ...
         def __iter__(self) -> Iterator[T]: ...  # type: ignore[override]
         def __eq__(self, other: object) -> bool: ...
         def __hash__(self) -> int: ...
         def append(self, element: T) -> None: ...
         def popleft(self) -> T: ...
+        def appendleft(self, element: T) -> None: ...
+        def extend(self, elements: Iterable[T]) -> None: ...
+        def insert(self, index: int, element: T) -> None: ...
+        def pop(self, index: int = -1) -> T: ...
+        def index(self, element: T) -> int: ...
+        def reverse(self) -> None: ...
+        def sort(self, *, key: Callable[[T], Any] | None = None, reverse: bool = False) -> None: ...
+        def copy(self) -> list[T]: ...
+        def __add__(self, other: Iterable[T]) -> list[T]: ...
+        def __reversed__(self) -> Iterator[T]: ...
+        def __setitem__(self, index: int | slice, value: Any) -> None: ...
         def remove(self, element: T) -> None: ...
         def count(self, element: T) -> int: ...
         def clear(self) -> None: ...

@@ -11,6 +11,7 @@ from typing import Any
 
 from conclave.base.errors import ModelMistake
 from conclave.language import domains, types
+from conclave.language.data_types import ClassType, UnionType, has_gaps
 from conclave.language.domains import Domain
 from conclave.language.expressions import evaluate
 from conclave.language.types import Plain, Type
@@ -85,6 +86,10 @@ def initial_values(of: Type, initial: Any, model: Any) -> InitialValues:
                 "enlarge the type of the values",
             )
         return InitialValues(InitialKind.PERMUTATIONS, of)
+    if value is domains.Anything and has_gaps(of):  # listed, so that no engine starts with what is no value
+        if of.size > MOST_WAYS:
+            raise ModelMistake(f"{of} has more than {MOST_WAYS} values to start with", "list some with Among([...])")
+        return InitialValues(InitialKind.LISTED, of, tuple(of.values()))
     if value is domains.Anything:
         return InitialValues(InitialKind.ANYTHING, of)
     if isinstance(value, domains.Among):
@@ -108,9 +113,12 @@ def declared_values(of: Type, declared: Domain[Any], model: Any) -> InitialValue
     parts: list[InitialValues] = []
     if initial is None and isinstance(declared, domains.Map) and isinstance(of, types.MapType):
         parts = [declared_values(of.of, declared.of, model)] * len(of.keys)
-    elif isinstance(declared, domains.Record) and isinstance(of, types.RecordType):
-        fields = zip(declared.fields.values(), of.types, strict=True)
-        parts = [declared_values(its, field, model) for field, its in fields]
+    elif isinstance(declared, domains.Record) and isinstance(of, types.RecordType) and not isinstance(of, UnionType):
+        given = declared.defaults if isinstance(declared, domains.ClassRecord) else {}
+        parts = [
+            initial_values(its, given[name], model) if name in given else declared_values(its, field, model)
+            for (name, field), its in zip(declared.fields.items(), of.types, strict=True)
+        ]
     if not parts:
         found = initial_values(of, initial, model)
         if found.kind is not InitialKind.LISTED:
@@ -134,7 +142,7 @@ def _fill(of: Type, value: Any, model: Any) -> Plain:
             "give it for the whole variable; list other combinations with Among([...])",
         )
     if not isinstance(of, types.MapType):
-        if isinstance(value, list | tuple):
+        if isinstance(value, list | tuple) and not hasattr(value, "_fields"):
             value = [evaluate(part, model.parameters) for part in value]
         return lower(of, value)
     if isinstance(value, Mapping):
@@ -156,6 +164,8 @@ def _is_one_for_each(of: types.MapType, value: list[Any] | tuple[Any, ...]) -> b
     inner = of.of
     while isinstance(inner, types.OptionalType | types.MapType):
         inner = inner.of
+    if isinstance(inner, ClassType | UnionType) and isinstance(value, tuple):
+        return not hasattr(value, "_fields") and getattr(inner, "cls", None) is not tuple
     if not isinstance(inner, types.BagType | types.FifoType):
         return True
     return len(value) == len(of.keys) and all(isinstance(part, list | tuple) for part in value)

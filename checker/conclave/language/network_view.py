@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Any
 from conclave.base.errors import ModelFault, ModelMistake
 from conclave.language.network import Order
 from conclave.language.sizes import Overflow
-from conclave.language.values import Slot, View, lift, lower
+from conclave.language.values import CollectionView, Slot, lift, lower
 
 if TYPE_CHECKING:
     from conclave.language.model import Model
@@ -31,9 +31,9 @@ class NetworkView:
         self._links = model.networks[name]
         self._slot = slot
 
-    def queue(self, source: Any, target: Any) -> View:
+    def queue(self, source: Any, target: Any) -> CollectionView:
         """The link from ``source`` to ``target``; changes of it are changes of the state."""
-        found: View = lift(self._links.type, self._slot.read(), self._slot)[source][target]
+        found: CollectionView = lift(self._links.type, self._slot.read(), self._slot)[source][target]
         return found
 
     def send(self, source: Any, target: Any, message: Any) -> None:

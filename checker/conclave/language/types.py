@@ -7,11 +7,11 @@ frozensets (sets). Every type splits its values into *leaves*, the scalars that 
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, field
 from enum import Enum
 from functools import cached_property
-from itertools import product
+from itertools import islice, product
 from typing import Any
 
 from conclave.base.errors import ModelFault
@@ -106,13 +106,36 @@ class Type:
 
     @cached_property
     def scalar_leaves(self) -> tuple[ScalarLeaf, ...]:
-        """The leaves of a type without queues; raises ``ValueError`` for one that holds a queue."""
+        """The numbers of the packed form: the leaves, and for a queue its length and all its places."""
         found = []
         for leaf in self.leaves:
-            if not isinstance(leaf, ScalarLeaf):
-                raise ValueError(f"{self} holds a Fifo, which cannot be copied as a value")
-            found.append(leaf)
+            if isinstance(leaf, ScalarLeaf):
+                found.append(leaf)
+            else:
+                found += [ScalarLeaf(0, leaf.capacity), *[ScalarLeaf(0, (1 << leaf.bits) - 1)] * leaf.capacity]
         return tuple(found)
+
+    @cached_property
+    def holds_queue(self) -> bool:
+        """Whether some leaf is a queue."""
+        return any(isinstance(leaf, FifoLeaf) for leaf in self.leaves)
+
+    def gathered(self, numbers: Sequence[Any], queue: Callable[[FifoLeaf, Any, list[Any]], Any]) -> Sequence[Any]:
+        """The leaves for the numbers of the packed form. queue: makes one of its length and its places."""
+        if not self.holds_queue:
+            return numbers
+        rest = iter(numbers)
+        return [
+            queue(leaf, next(rest), list(islice(rest, leaf.capacity))) if isinstance(leaf, FifoLeaf) else next(rest)
+            for leaf in self.leaves
+        ]
+
+    def spread_out(self, leaves: Sequence[Any], numbers: Callable[[FifoLeaf, Any], Sequence[Any]]) -> Sequence[Any]:
+        """The inverse of ``gathered``. numbers: the length of a queue and its places, of which empty ones hold 0."""
+        if not self.holds_queue:
+            return leaves
+        pairs = zip(self.leaves, leaves, strict=True)
+        return [part for leaf, one in pairs for part in (numbers(leaf, one) if isinstance(leaf, FifoLeaf) else [one])]
 
     @cached_property
     def bits(self) -> int:
@@ -125,7 +148,10 @@ class Type:
     def pack(self, value: Plain) -> int:
         """One number from 0 to 2^bits - 1 for the value: leaves from the lowest bits up."""
         packed = shift = 0
-        for leaf, number in zip(self.scalar_leaves, self.split(value), strict=True):
+        numbers = self.spread_out(
+            self.split(value), lambda leaf, held: [len(held), *held, *[0] * (leaf.capacity - len(held))]
+        )
+        for leaf, number in zip(self.scalar_leaves, numbers, strict=True):
             packed |= (number - leaf.low) << shift
             shift += leaf.bits
         return packed
@@ -136,7 +162,7 @@ class Type:
         for leaf in self.scalar_leaves:
             leaves.append((packed & ((1 << leaf.bits) - 1)) + leaf.low)
             packed >>= leaf.bits
-        return self.join(leaves)
+        return self.join(self.gathered(leaves, lambda _, length, places: places[:length]))
 
     @property
     def is_scalar(self) -> bool:

@@ -17,11 +17,11 @@ from conclave.language.counters import lowest_form
 from conclave.language.model import Action, Model, Rule, State
 from conclave.language.network import Order
 from conclave.language.rules import Timing
-from conclave.language.source_places import place_in
+from conclave.language.source_places import is_tool, place_in
 from conclave.language.steps import Argument, Step
 from conclave.language.types import Plain
 from conclave.language.values import lift
-from conclave.runs.assertions import function_that_failed, without_assertions
+from conclave.runs.instrumented import Instrumentation, function_that_failed, instrumentation
 
 
 @dataclass(frozen=True)
@@ -50,6 +50,7 @@ class Interpreter:
 
     def __init__(self, model: Model) -> None:
         self.model = model
+        self._code = instrumentation(type(model))
         self._rules = {rule.name: rule for rule in model.rules}
         self._arguments: dict[str, list[list[Argument]]] = {}
         """By rule, what may be given for each of its parameters."""
@@ -122,17 +123,17 @@ class Interpreter:
 
         Conditions count wherever they stand: also behind a bound that the step passes, or an assertion that fails.
         """
-        found, end = self._attempt(state, step)
+        found, end = self._attempt(state, step, self._code)
         if isinstance(end, AssertionError) and self._is_disabled_later(state, step, end):
             return Disabled()
         return end if isinstance(end, Disabled) else found
 
-    def _attempt(self, state: State, step: Step) -> tuple[Exception | None, Exception | None]:
+    def _attempt(self, state: State, step: Step, code: Instrumentation) -> tuple[Exception | None, Exception | None]:
         """The first thing that is wrong with a step, and what it ends in."""
         self.model.load(state)
         self.model._sent.clear()
         end = None
-        with noting() as passed:
+        with noting() as passed, code.applied():
             try:
                 self._execute(self._rules[step.rule], step)
             except Exception as obstacle:
@@ -144,19 +145,22 @@ class Interpreter:
         found: Exception | None = failed
         without: list[FunctionType] = []
         while isinstance(found, AssertionError):
-            function = function_that_failed(found, self.model)
+            function = function_that_failed(found, type(self.model))
             if function is None or function in without:
                 return False
             without.append(function)
-            with without_assertions(without):
-                _, found = self._attempt(state, step)
+            _, found = self._attempt(state, step, self._code.without_assertions(without))
         return isinstance(found, Disabled)
 
     def evaluate(self, predicate: Callable[[Any], Any], state: State) -> Any:
         """The value of a predicate over the model in ``state``; raises ``ModelFault`` where it cannot be told."""
         self.model.load(state)
+        code = self._code
+        if isinstance(predicate, FunctionType) and not is_tool(predicate.__code__.co_filename):
+            code = instrumentation(type(self.model), predicate)
         try:
-            return predicate(self.model)
+            with code.applied():
+                return predicate(self.model)
         except Exception as problem:
             raise fault_of(problem) from None
 

@@ -11,6 +11,7 @@ from dataclasses import dataclass
 from typing import Any, overload
 
 from conclave.base.errors import ModelFault, Position
+from conclave.language.data_types import UnionType
 from conclave.language.model import Model, Rule, State
 from conclave.language.rules import RuleKind
 from conclave.language.steps import Step
@@ -151,7 +152,7 @@ def _differences(of: Type, old: Plain, new: Plain, place: str, variable: str, ke
             for key, x, y in zip(of.keys, old, new, strict=True)
             for change in _differences(of.of, x, y, f"{place}[{of.domain.show(key)}]", variable, (*keys, key))
         ]
-    if isinstance(of, RecordType):
+    if isinstance(of, RecordType) and not isinstance(of, UnionType):
         return [
             change
             for (field, part), x, y in zip(of.fields, old, new, strict=True)

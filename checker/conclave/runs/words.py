@@ -7,6 +7,7 @@ from enum import Enum
 from pathlib import Path
 
 from conclave.base.errors import Position
+from conclave.language.data_types import ClassType, UnionType
 from conclave.language.model import Action, InitialKind, Model, State
 from conclave.language.party import PartyType
 from conclave.language.rules import RuleKind
@@ -76,7 +77,7 @@ def value_words(of: Type, value: Plain) -> str:
 
     Parts of a record that are none, or can have one value only, are left out.
     """
-    if not isinstance(of, RecordType):
+    if not isinstance(of, RecordType) or isinstance(of, ClassType | UnionType):
         return of.show(value)
     parts = []
     for (name, part), held in zip(of.fields, value, strict=True):

@@ -74,7 +74,7 @@ def _typed_bag(of: types.BagType, slots: Sequence[Translated]) -> list[Term]:
             parts.append(z3.ULE(slot.term, slot.high - slot.low))
         element = numbers.rebound(slot, 1, slot.high) if slot.high > 1 else numbers.constant(1)
         packed = numbers.add(element, numbers.constant(-1), 0, max(slot.high, 1) - 1)
-        inside = typed(of.of, unpacked(of.of, packed))
+        inside = _typed_element(of.of, packed)
         if inside:
             parts.append(z3.Or(numbers.equal(slot, numbers.constant(0)), z3.And(inside)))
     return parts
@@ -88,10 +88,15 @@ def _typed_queue(of: types.FifoType, queue: Queue) -> list[Term]:
         if queue.bits:
             packed = Number(queue.items[k], 0, (1 << queue.bits) - 1)
             parts.append(z3.Or(used, queue.items[k] == 0))
-            inside = typed(of.of, unpacked(of.of, packed))
+            inside = _typed_element(of.of, packed)
             if inside:
                 parts.append(z3.Implies(used, z3.And(inside)))
     return parts
+
+
+def _typed_element(of: Type, packed: Number) -> list[Term]:
+    """Of an element that holds a queue nothing is demanded: see ``has_gaps``."""
+    return [] if of.holds_queue else typed(of, unpacked(of, packed))
 
 
 def unpacked(of: Type, packed: Number) -> list[Translated]:

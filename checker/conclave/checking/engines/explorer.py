@@ -61,7 +61,7 @@ class ExplorerEngine(Engine):
     def answer(self, request: Request) -> Run:
         from conclave.checking.draft_hints import hints, warn_of_emptiness
         from conclave.checking.state_verdicts import violation_of
-        from conclave.compiler.checks import never_asked
+        from conclave.frontend.class_body import never_asked
         from conclave.search.exploration import explore
 
         chosen, bounds, chances = request.chosen, request.option(BOUNDS), request.option(CHANCES)

@@ -14,6 +14,7 @@ from __future__ import annotations
 import json
 from typing import Any
 
+from conclave.language.data_types import LiteralType, UnionType
 from conclave.language.ever_sent import SaidType
 from conclave.language.model import State
 from conclave.language.sizes import SIZES
@@ -82,12 +83,15 @@ def itf_value(of: Type, value: Plain) -> Any:
             return bool(value)
         case IntType() | CounterType():
             return {"#bigint": str(value)}
-        case EnumType():
+        case EnumType() | LiteralType():
             return of.show(value)
         case OptionalType():
             if value is None:
                 return {"tag": "None", "value": {"#tup": []}, "is_some": False}
             return {"tag": "Some", "value": itf_value(of.of, value), "is_some": True}
+        case UnionType():
+            variant, own = of.variant(value)
+            return {"tag": str(variant), "value": itf_value(variant, own)}
         case RecordType():
             fields = {name: itf_value(part, held) for (name, part), held in zip(of.fields, value, strict=True)}
             return fields | ({"is_record": True} if fields.keys() == {"tag", "value"} else {})

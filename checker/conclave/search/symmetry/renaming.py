@@ -11,11 +11,11 @@ from functools import lru_cache
 from typing import Any
 
 from conclave.compiler.expr import Expr, Terms
-from conclave.compiler.iteration import slot_content
-from conclave.compiler.packing import pack, unpack
+from conclave.compiler.packing import pack, slot_content, unpack
 from conclave.compiler.symbolic_values import Value, leaf_expr
 from conclave.compiler.system import TransitionSystem
 from conclave.language import domains, types
+from conclave.language.data_types import LiteralType, WideSetType
 from conclave.language.domains import Domain, is_same
 from conclave.language.ever_sent import SaidType
 from conclave.language.network import Network
@@ -79,6 +79,8 @@ class Renaming:
             goes = [self.place(declared.of, of.of, k) for k in range(of.of.size)]
             if goes == sorted(goes):
                 return list(leaves)
+            if isinstance(of, WideSetType):
+                return _moved(goes, leaves, list)
             bits = [(terms.extract(leaves[0], goes.index(k), 1), 1) for k in range(len(goes))]
             return [self._shorten(terms.concat(bits))]
         if of.is_scalar:
@@ -136,7 +138,7 @@ class Renaming:
         if isinstance(of, types.RecordType):
             parts = zip(declared.fields.values(), of.types, of.at(place), strict=True)
             return int(of.index(tuple(own.at(self.place(part, own, own.index(value))) for part, own, value in parts)))
-        if isinstance(of, types.IntType | types.BoolType | types.EnumType | types.CounterType):
+        if isinstance(of, types.IntType | types.BoolType | types.EnumType | types.CounterType | LiteralType):
             return place
         raise Unknown(str(of))
 

@@ -1,0 +1,104 @@
+"""Which methods a value has, and how one is called."""
+
+from __future__ import annotations
+
+import inspect
+from collections import Counter
+from collections.abc import Callable, Mapping, Sequence
+from functools import cache
+from typing import Any
+
+from conclave.compiler import dicts, lists, queues, records, sets
+from conclave.compiler.comparison import is_string
+from conclave.compiler.evaluator import Evaluator
+from conclave.compiler.symbolic_values import Display, Method, Text, describe, is_of
+from conclave.compiler.tabulation import is_listable, tabulated
+from conclave.frontend.core import Node
+from conclave.language import types
+from conclave.language.model import nearest
+
+
+def _copy(run: Evaluator, receiver: Any, node: Node) -> Any:
+    return records.copied(run, receiver, node)
+
+
+def _replace(run: Evaluator, receiver: Any, node: Node, /, **fields: Any) -> Any:
+    return records.replaced(run, receiver, fields, node)
+
+
+def _computed(name: str) -> Callable[..., Any]:
+    """A method of numbers or strings."""
+
+    def method(run: Evaluator, receiver: Any, node: Node, /, *arguments: Any, **named: Any) -> Any:
+        if name in ("format", "join"):
+            return Text()
+        if named or not all(is_listable(run.frozen(one, node)) for one in arguments):
+            raise run.refuse(f"these arguments of {name}", "give it numbers or strings, without names", node)
+        return tabulated(run, lambda one, *more: getattr(one, name)(*more), [receiver, *arguments], node)
+
+    return method
+
+
+_COPY = {"copy": _copy}
+_OF_TYPES: dict[type, Mapping[str, Callable[..., Any]]] = {
+    types.SetType: sets.METHODS | _COPY,
+    types.BagType: queues.OF_BAGS | _COPY,
+    types.FifoType: queues.METHODS | _COPY,
+    types.MapType: dicts.OF_MAPS | _COPY,
+    types.RecordType: _COPY,
+    types.IntType: {name: _computed(name) for name in ("bit_length", "bit_count")},
+}
+_OF_KINDS: dict[str, Mapping[str, Callable[..., Any]]] = {
+    "set": _OF_TYPES[types.SetType],
+    "list": lists.METHODS | _COPY,
+    "dict": dicts.METHODS | _COPY,
+    "tuple": lists.OF_TUPLES,
+    "record": {},
+}
+_OF_STRINGS = {name: _computed(name) for name in dir(str) if not name.startswith("_")}
+
+
+def methods_of(value: Any) -> Mapping[str, Callable[..., Any]]:
+    """By name, the methods of a value."""
+    if isinstance(value, Display):
+        if value.cls is Counter:
+            return dicts.OF_COUNTERS | _COPY
+        return (
+            {**lists.OF_TUPLES, "_replace": _replace} if value.cls and value.kind == "tuple" else _OF_KINDS[value.kind]
+        )
+    if is_string(value):
+        return _OF_STRINGS
+    return next((methods for kind, methods in _OF_TYPES.items() if is_of(value, kind)), {})
+
+
+def method_of(run: Evaluator, receiver: Any, name: str, node: Node) -> Method:
+    """A method of a value; raises ``ModelMistake`` where it has none such."""
+    value = run.peek(receiver)
+    known = methods_of(value)
+    if name in known:
+        return Method(name, receiver)
+    remedy = f"its operations: {', '.join(known)}" if known else "it has no methods: use operators"
+    if is_of(value, types.EnumType):
+        remedy = "compare it with members; it has .name and .value"
+    refuse = run.refuse if known else run.fails
+    raise refuse(f"{describe(receiver)} has no {name}{nearest(name, known)}", remedy, node)
+
+
+_signature = cache(inspect.signature)
+
+
+def call_method(run: Evaluator, method: Method, arguments: Sequence[Any], named: dict[str, Any], node: Node) -> Any:
+    """The result of a method of a value."""
+
+    def call(receiver: Any) -> Any:
+        method_of(run, receiver, method.name, node)
+        function = methods_of(run.peek(receiver))[method.name]
+        if named or len(arguments) + 3 != function.__code__.co_argcount:
+            try:
+                _signature(function).bind(run, receiver, node, *arguments, **named)
+            except TypeError as problem:
+                remedy = "give it the arguments that it takes in Python"
+                raise run.refuse(f"{method.name}(...): {problem}", remedy, node) from None
+        return function(run, receiver, node, *arguments, **named)
+
+    return run.each_object(method.receiver, call, node)

@@ -1,0 +1,89 @@
+"""Mistakes in the body of a model's class: names defined twice, and methods that nothing calls."""
+
+from __future__ import annotations
+
+import ast
+import linecache
+import sys
+from collections.abc import Iterator
+
+from conclave.base.errors import ModelMistake
+from conclave.frontend.source import body_of, place_of
+from conclave.language.model import Model
+
+
+def defined_twice(cls: type) -> Iterator[ModelMistake]:
+    """Names that the body of a class gives a meaning to twice: the second one hides the first."""
+    body, file = body_of(cls)
+    seen: dict[str, int] = {}
+    for node in body:
+        names: list[str] = []
+        if isinstance(node, ast.FunctionDef) and not any(_is_accessor(d) for d in node.decorator_list):
+            names = [node.name]
+        elif isinstance(node, ast.Assign):
+            names = [target.id for target in node.targets if isinstance(target, ast.Name)]
+        elif isinstance(node, ast.AnnAssign) and node.value is not None and isinstance(node.target, ast.Name):
+            names = [node.target.id]
+        for name in names:
+            if name in seen:
+                yield ModelMistake(
+                    f"{name} is defined a second time in {cls.__name__}, which hides what it is in line {seen[name]}",
+                    "give one of the two another name",
+                    place_of(node, file),
+                )
+            seen[name] = node.lineno
+
+
+def never_called(model: type[Model]) -> Iterator[ModelMistake]:
+    """Methods that return nothing, as rules do, but are none."""
+    for node, file in _loose(model):
+        if not any(isinstance(inner, ast.Return) and inner.value for inner in ast.walk(node)):
+            yield ModelMistake(
+                f"{node.name} is no rule, and nothing calls it",
+                "write @rule(...) or @receive(...) above it, or remove it",
+                place_of(node, file),
+            )
+
+
+def never_asked(model: type[Model]) -> dict[str, str]:
+    """Methods that look like properties, but are none, each with what to do about it."""
+    return {
+        node.name.replace("_", " "): "nothing calls it; write @invariant above it if it is to hold"
+        for node, _ in _loose(model)
+        if len(node.args.args) == 1 and _returns_truth(node)
+    }
+
+
+def _returns_truth(node: ast.FunctionDef) -> bool:
+    """Whether a method returns truth values, as far as one sees that."""
+    if node.returns is not None:
+        return ast.unparse(node.returns) == "bool"
+    values = [inner.value for inner in ast.walk(node) if isinstance(inner, ast.Return)]
+    return bool(values) and all(
+        isinstance(value, ast.Compare | ast.BoolOp)
+        or (isinstance(value, ast.UnaryOp) and isinstance(value.op, ast.Not))
+        or (isinstance(value, ast.Call) and ast.unparse(value.func) in ("all", "any"))
+        for value in values
+    )
+
+
+def _loose(model: type[Model]) -> Iterator[tuple[ast.FunctionDef, str]]:
+    """Methods without a decorator that override nothing, and whose names occur nowhere else, with their file.
+
+    Only those in the module of the model: a base elsewhere may be there for others. What the file of the module says
+    counts, too, for a mutant that lacks a call: that is for properties to notice.
+    """
+    bodies = [(cls, *body_of(cls)) for cls in model.__mro__ if cls not in (object, Model)]
+    files = {file for _, _, file in bodies} | {getattr(sys.modules.get(model.__module__), "__file__", None) or ""}
+    text = "".join(line for file in files for line in linecache.getlines(file))
+    for cls, body, file in bodies:
+        for node in body if cls.__module__ == model.__module__ else ():
+            if not isinstance(node, ast.FunctionDef) or node.decorator_list or f".{node.name}" in text:
+                continue
+            if sum(node.name in vars(base) for base in model.__mro__) == 1:
+                yield node, file
+
+
+def _is_accessor(decorator: ast.expr) -> bool:
+    """Whether a decorator adds to what the name means already: ``@x.setter``, ``@overload``."""
+    return isinstance(decorator, ast.Attribute) or (isinstance(decorator, ast.Name) and decorator.id == "overload")
