@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+from itertools import takewhile
 from pathlib import Path
 from threading import Timer
 
@@ -99,14 +100,14 @@ def test_logs_are_followed(logs: list[str], capsys: pytest.CaptureFixture[str]) 
 def test_a_log_that_comes_later_than_others_is_waited_for(
     tmp_path: Path, capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """n3 has heard from the leader n1, whose log does not tell of its election yet."""
+    """s1 has heard of a new primary from s2, whose log does not tell of the promotion yet."""
     monkeypatch.setattr(follow, "PATIENCE", 1.5)
-    for file in sorted((ETCD.parent / "consul").glob("*.log")):
+    for file in sorted((ETCD.parent / "sentinel").glob("*.log")):
         lines = file.read_text().splitlines(keepends=True)
-        (tmp_path / file.name).write_text("".join(lines[:1] if file.stem == "n1" else lines))
-    assert main(["explain", "raft", *map(str, sorted(tmp_path.glob("*.log"))), "--follow"]) == 2
+        (tmp_path / file.name).write_text("".join(takewhile(lambda line: "+elected" not in line, lines)))
+    assert main(["explain", "sentinel", *map(str, sorted(tmp_path.glob("*.log"))), "--follow"]) == 2
     told = capsys.readouterr()
-    assert "waiting: the log of n1 ends before" in told.err
+    assert "waiting: the log of s2 ends before" in told.err
     assert "add the rest" in told.out
 
 

@@ -25,7 +25,10 @@ def add_to(commands: Any) -> None:
     )
     add_model(command)
     command.add_argument(
-        "logs", nargs="+", metavar="LOG", help="a log, or a parameter of the model that logs do not tell: name=value"
+        "logs",
+        nargs="+",
+        metavar="LOG",
+        help="a log, a folder of logs, or a parameter of the model that logs do not tell: name=value",
     )
     command.add_argument("--follow", action="store_true", help="read on as lines are written, until one contradicts")
     command.add_argument(
@@ -39,12 +42,17 @@ def add_to(commands: Any) -> None:
         "--group",
         default="",
         metavar="NAME",
-        help="which group of servers to look at, if the logs are about several, such as a queue of RabbitMQ",
+        help="which group to look at, if the logs are about several: a queue of RabbitMQ, a primary of Sentinel",
     )
     command.add_argument("--json", action="store_true", help="print the result as JSON")
     command.add_argument("--diagram", action="store_true", help="draw the run as a sequence diagram in text")
     add_outputs(command, "of_run")
     command.set_defaults(action=run)
+
+
+def _files(word: str) -> list[str]:
+    """The file, or all files in the folder."""
+    return sorted(str(one) for one in Path(word).rglob("[!.]*") if one.is_file()) if Path(word).is_dir() else [word]
 
 
 def run(chosen: argparse.Namespace) -> int:
@@ -56,19 +64,24 @@ def run(chosen: argparse.Namespace) -> int:
     from conclave.language.sizes import roomy
     from conclave.systems.logs.event import Logs
     from conclave.systems.logs.explain import Explanation, explain, parameters_for
-    from conclave.systems.logs.format import Files
+    from conclave.systems.logs.files import Files
 
     check_targets(chosen)
-    files = [word for word in chosen.logs if "=" not in word or Path(word).is_file()]
+    named = [word for word in chosen.logs if "=" not in word or Path(word).exists()]
+    files = [file for word in named for file in _files(word)]
     if not files:
         raise UsageError("name a log for each node, such as a.log b.log c.log")
     model = find_model(chosen.model)
-    given = parse_parameters(model, [word for word in chosen.logs if word not in files])
+    given = parse_parameters(model, [word for word in chosen.logs if word not in named])
 
     def explained(logs: Logs) -> Explanation:
         return explain(roomy(bind(model, parameters_for(model, logs, given))), logs, chosen.missing)
 
-    logs = Files(files, chosen.group)
+    logs = Files(
+        files,
+        chosen.group,
+        [one.__module__.rpartition(".")[2] for one in model.__mro__ if one.__module__.startswith("conclave.models.")],
+    )
     found = follow(logs, explained) if chosen.follow else explained(logs.read())
     result = run_of(found, chosen.model)
     write_run(chosen, result)

@@ -7,7 +7,7 @@ import time
 from collections.abc import Callable
 from typing import TYPE_CHECKING
 
-from conclave.systems.logs.format import Files, NothingKnown
+from conclave.systems.logs.files import Files, NothingKnown
 from conclave.systems.logs.hidden import hidden_after_end
 
 if TYPE_CHECKING:
@@ -46,17 +46,18 @@ def follow(files: Files, explained: Callable[[Logs], Explanation]) -> Explanatio
             known = logs.about
             found = explained(logs)
             against = next((one.event.lines[0] for one in found.stuck if not one.obstacle.waits), None)
+            against = found.breaches[0].lines[-1] if found.breaches else against
             place = f"{against.file}:{against.number}" if against else ""
-            late = hidden_after_end(logs, found.stuck)
+            late = "" if found.breaches else hidden_after_end(logs, found.stuck)
             waits_since = (waits_since or started) if late else 0.0
             if late and started - waits_since < PATIENCE:
                 place = ""
                 _wait(late, told)
-            if logs.hint or (place and place == wrong):
+            if found.logs.hint or (place and place == wrong):
                 return found
             wrong = place
             _tell(found, told)
-            if logs.complete and not found.stuck:
+            if logs.complete and found.is_explained:
                 files.forget()
             pause = max(PAUSE, SHARE * (time.monotonic() - started))
         time.sleep(pause)

@@ -7,7 +7,7 @@ from pathlib import Path
 
 from conclave.checking.find_model import find_model
 from conclave.systems.logs.explain import Explanation, explain, parameters_for
-from conclave.systems.logs.format import Files
+from conclave.systems.logs.files import Files
 
 LOGS = Path(__file__).parent
 MODELS = {"zookeeper": "zookeeper", "sentinel": "sentinel", "patroni": "patroni"}

@@ -59,4 +59,4 @@ def test_a_member_without_a_log_beside_logs_of_other_programs(tmp_path: Path) ->
     lines["redis"] = ["1:M 24 Dec 2026 15:43:25.009 * Ready to accept connections tcp"]
     del lines["s2"]
     found = explained_lines("sentinel", lines, tmp_path)
-    assert any("no log tells anything of" in doubt for doubt in found.doubts)
+    assert any("there is no log of" in doubt for doubt in found.doubts)

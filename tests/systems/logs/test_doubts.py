@@ -26,7 +26,7 @@ def test_a_member_without_a_log(tmp_path: Path) -> None:
     del lines["b"]
     found = explained_lines("hand_over", lines, tmp_path)
     assert found.doubts == ("there is no log of 1692364ac7462e70: add it",)
-    assert found.is_explained and [one.leader for one in found.leads] == ["a", "c", "c", "a"]
+    assert found.is_explained and [one.leader for one in found.leads] == ["a", "c", "1692364ac7462e70", "c", "a"]
 
 
 def test_a_log_that_ends_earlier(tmp_path: Path) -> None:

@@ -9,6 +9,8 @@ from functools import cached_property
 from math import inf
 from typing import Any
 
+from conclave.systems.logs.acts import Evidence
+
 UNTOLD: Any = object()
 """The log does not say whether the step took a message."""
 
@@ -42,8 +44,8 @@ class Event:
     had, has: variables of the node, or predicates of the model, before and after the step. given: variables that
     changed before the step, by what the model leaves out, or that no earlier line tells. under: parameters of the model
     that are others for this node. unlogged: whether the message may have been sent though no line tells so: by a member
-    whose log is missing, or begins later. not_from: nodes that did not send it. unlikely: nodes that hardly did. time:
-    which of two steps to try first.
+    whose log is missing, or begins later. time: which of two steps to try first. is_glued: it is only taken together
+    with the next event of its node. is_inferred: it left no line; ``lines`` are those from which it follows.
     """
 
     node: Any
@@ -58,8 +60,8 @@ class Event:
     lines: list[Line] = field(default_factory=list)
     under: dict[str, Any] = field(default_factory=dict)
     unlogged: bool = False
-    not_from: tuple[Any, ...] = ()
-    unlikely: tuple[Any, ...] = ()
+    is_inferred: bool = False
+    is_glued: bool = False
 
 
 SEEN = "seen"
@@ -119,8 +121,8 @@ class Logs:
 
     parameters: those of the model that can be told from the logs. quiet: the rules that leave no line where they only
     send messages; None: those that no line names, except for receipts. silent: the rules that never leave a line, and
-    are taken as soon as they can be. complete: whether every step leaves a line, so that none has to be guessed, but
-    for those of the rules in ``quiet``: these are taken where a line needs them.
+    are taken as soon as they can be. complete: whether every step leaves a line or is inferred, so that none has to be
+    guessed.
 
     facts: who led when. missing: members without a log. unread: lines that look like ones about elections, and cannot
     be read. about: how many lines are about elections, of ``total``. hint: why the logs do not tell enough, and what to
@@ -145,6 +147,18 @@ class Logs:
     """Members that the logs speak of, and of which nobody knows which log is theirs: that log says nothing."""
     begins: Mapping[Any, float] = field(default_factory=dict)
     """When it begins."""
+    down: tuple[str, ...] = ()
+    """Members without a log from which no message has arrived: they may have been down all the time."""
+    evidence: Evidence | None = None
+    """What the lines say, for the rules of the protocol; None for a system's own steps."""
+    model: str = ""
+    """The shipped model of the system."""
+    notes: tuple[str, ...] = ()
+    """What was left out, or read in a special way."""
+    needs_order: bool = False
+    """Whether the steps of the shipped model depend on the state of other nodes, so that wrong clocks matter."""
+    term: str = "term"
+    """What the terms of ``facts`` are called."""
 
     @cached_property
     def joined(self) -> dict[Any, Line]:
@@ -156,5 +170,5 @@ class Logs:
         return {
             node: steps[0].lines[0]
             for node, steps in self.nodes.items()
-            if self.facts and steps and starts.get(node, inf) > steps[0].lines[-1].time
+            if self.facts and steps and not steps[0].is_inferred and starts.get(node, inf) > steps[0].lines[-1].time
         }

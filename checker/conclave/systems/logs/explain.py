@@ -1,15 +1,19 @@
-"""Is there a run of a model that does what logs say? The answer is the run, or the lines that nothing explains."""
+"""Is there a run of a model that does what logs say? The answer is the run, or the lines that nothing explains.
+
+If a shipped model has no such run, the gap may be in the model or in the reader. So a system is accused only of a
+broken rule (``rules.py``). With one's own steps or one's own model, a line that nothing explains is the accusation.
+"""
 
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from functools import cached_property
 from itertools import islice, product
 from typing import Any
 
-from conclave.base.errors import UsageError
-from conclave.language.counters import moved
+from conclave.base.errors import ModelMistake, UsageError
+from conclave.language.counters import ENDLESS, moved
 from conclave.language.links import takes_notice
 from conclave.language.model import Model, State
 from conclave.language.params import UNLIMITED
@@ -19,11 +23,13 @@ from conclave.runs.real_numbers import that_counts_on
 from conclave.runs.replay import trace_step
 from conclave.runs.trace import Trace
 from conclave.runs.words import listed
+from conclave.systems.logs.elections import Failure, failures
 from conclave.systems.logs.event import Event, Line, Logs
 from conclave.systems.logs.fits import Names, check_event
 from conclave.systems.logs.hidden import hidden_by_ends
 from conclave.systems.logs.in_transit import with_messages
-from conclave.systems.logs.leaders import Lead, leads, told_by
+from conclave.systems.logs.leaders import Lead, hearsay, leads, told_by
+from conclave.systems.logs.rules import Breach, breaches, founded_anew
 from conclave.systems.logs.search import Order, Point, Search
 from conclave.systems.logs.told_steps import Stuck, ToldSteps
 from conclave.systems.logs.unseen import Move
@@ -32,7 +38,10 @@ RARE = ("duplicates", "partitions", "broken_links", "cut_links", "pauses", "hang
 """Faults that are not looked for unless somebody says so: in logs, wrong suspicions and lost messages look alike."""
 
 MOST_TRIED = 30_000
-"""So many steps are tried without getting any farther, before a search gives up; a third, where each costs more."""
+"""So many steps are tried without getting any farther, before a search gives up."""
+
+FEW_TRIED = 500
+"""The same if the search cannot change the exit status."""
 
 MOST_STARTS = 1_000
 """So many initial states are looked at."""
@@ -43,6 +52,12 @@ APART, MOST_SHIFTED = (0.5, 1, 2, 5, 10, 20, 50), 500
 MOST_NAMED, LONGEST = 5, 100
 """So many lines that cannot be read are shown, each with so many characters."""
 
+UNEXPLAINED = (
+    "the model does not explain the line {place}, but no rule of the protocol is broken. Lines may be missing (try "
+    "--missing 2), or the system does something that the model leaves out"
+)
+ANEW = "the cluster starts with empty or restored storage at {place}: give the logs before that line, or from there on"
+
 
 @dataclass(frozen=True)
 class Explanation:
@@ -50,7 +65,7 @@ class Explanation:
 
     told: for each step of the run the event that tells of it; None for one that left no line. is_complete: whether no
     other way is left to be tried. missing: where steps should have left lines, in words. doubts: why nothing can be
-    said for sure, each with the remedy.
+    said for sure, each with the remedy. breaches: the rules of the protocol that are broken.
     """
 
     trace: Trace
@@ -65,12 +80,13 @@ class Explanation:
     @property
     def is_explained(self) -> bool:
         """Whether the logs are a run of the model, as far as they can be read."""
-        return not self.stuck
+        return not self.stuck and not self.breaches
 
     steps: int = 0
     """How many there are. Of long logs, the steps themselves are not kept."""
     tried: int = 0
     """How many steps were tried to find them."""
+    breaches: tuple[Breach, ...] = ()
 
     @property
     def unseen(self) -> int:
@@ -80,7 +96,14 @@ class Explanation:
     @cached_property
     def leads(self) -> list[Lead]:
         """Who led when."""
-        return leads(self.logs.facts or list(told_by(self.trace, self.told, self.names)))
+        if self.logs.evidence is None:
+            return leads(list(told_by(self.trace, self.told, self.names)))
+        return leads([*self.logs.facts, *hearsay(self.logs.evidence, self.logs.facts)])
+
+    @cached_property
+    def failures(self) -> list[Failure]:
+        """The elections that failed."""
+        return failures(self.logs.evidence) if self.logs.evidence else []
 
 
 def parameters_for(model: type[Model], logs: Logs, chosen: Mapping[str, Any]) -> dict[str, Any]:
@@ -109,28 +132,55 @@ def explain(model: Model, logs: Logs, missing: int = 0) -> Explanation:
     if of is None or of.size != len(logs.nodes):
         many = "no nodes" if of is None else f"{of.size} nodes"
         raise UsageError(f"there are logs of {len(logs.nodes)} nodes, and the model has {many}")
-    told = ToldSteps(that_counts_on(model), Names(of, _names(logs, list(of))))
+    told = ToldSteps(_with_real_numbers(model, logs), Names(of, _names(logs, list(of))))
     events = list(logs.nodes.values())
     for log in events:
         for event in log:
             check_event(told.model, told.names, event)
+    is_shipped = type(model).__module__ == f"conclave.models.{logs.model}"
+    broken: list[Breach] = []
+    if is_shipped and (evidence := logs.evidence) is not None:
+        if anew := founded_anew(evidence):
+            logs = replace(logs, hint=ANEW.format(place=f"{anew.file}:{anew.number}"))
+        elif evidence.is_one_cluster:
+            quorum = model.parameters["quorum"] if logs.model == "raft" else 0
+            broken = breaches(evidence, not logs.unread and not missing, quorum)
+    is_decided = bool(broken or logs.missing or logs.hint)
+    most = FEW_TRIED if is_decided else MOST_TRIED
     best: tuple[Search, Point, State] | None = None
     is_complete = True
     orders = [Order.BY_TIME] if logs.complete else list(Order)
     starts = islice(model.initial_states(), 1) if logs.complete else _starts(told, model, events)
     for allowed, order, initial in product(range(missing + 1), orders, starts):
-        search = Search(told, logs, MOST_TRIED // 3 if logs.complete and logs.quiet else MOST_TRIED, order, allowed)
+        search = Search(told, logs, most, order, allowed)
         point = search.explain(initial)
         is_complete = is_complete and (search.is_complete or order is not orders[-1])
         if best is None or point.done > best[1].done:
             best = search, point, initial
         if search.is_end(point):
             break
-    if best is not None and logs.complete and not best[0].is_end(best[1]):
+    may_be_clocks = logs.complete and not is_decided and (logs.needs_order or not is_shipped)
+    if best is not None and may_be_clocks and not best[0].is_end(best[1]):
         best = next(_with_other_clocks(told, logs, best[2], missing), best)
     if best is None:
         raise UsageError("no initial state of the model fits what the first lines say")
-    return _told(told, *best, logs, is_complete)
+    found = _told(told, *best, logs, is_complete)
+    if broken:
+        return replace(found, breaches=tuple(broken), doubts=())
+    if is_shipped and found.stuck and not found.doubts:
+        line = found.stuck[0].event.lines[0]
+        return replace(found, doubts=(UNEXPLAINED.format(place=f"{line.file}:{line.number}"),))
+    return found
+
+
+def _with_real_numbers(model: Model, logs: Logs) -> Model:
+    """The model with counters that go as far as the numbers in the logs, and as their steps can count on."""
+    events = [event for log in logs.nodes.values() for event in log]
+    told = (n for one in events for n in _numbers([one.had, one.has, one.given, one.message]))
+    try:
+        return that_counts_on(model, max(max(told, default=0) + len(events), ENDLESS))
+    except ModelMistake:  # its messages have no room for such numbers, which then are no counters
+        return that_counts_on(model)
 
 
 def _with_other_clocks(
@@ -139,7 +189,11 @@ def _with_other_clocks(
     """Explanations in other orders than that of the times, which clocks that are apart have confused."""
     few = sum(map(len, logs.nodes.values())) <= MOST_SHIFTED
     shifts = [{k: by * sign} for by in APART for k in range(len(logs.nodes)) for sign in (1, -1)] if few else []
-    for ahead in [{}, *shifts]:
+    by_ends = [{k: times.get(name, 0) for k, name in enumerate(logs.nodes)} for times in (logs.begins, logs.ends)]
+    end = told.tried + MOST_TRIED
+    for ahead in [*by_ends, {}, *shifts]:
+        if told.tried > end:
+            return
         search = Search(told, logs, MOST_TRIED // 10, Order.BY_TIME if ahead else Order.ALL, missing)
         search.ahead = ahead
         point = search.explain(initial)
@@ -206,7 +260,7 @@ def _told(told: ToldSteps, search: Search, point: Point, initial: State, logs: L
     stuck.sort(key=lambda one: one.obstacle.waits)
     return Explanation(
         Trace(told.model, initial, tuple(steps)),
-        tuple(move.event for move in moves),
+        tuple(None if move.event and move.event.is_inferred else move.event for move in moves),
         told.names,
         tuple(stuck),
         is_complete,

@@ -8,8 +8,11 @@ from itertools import pairwise
 from typing import Any
 
 from conclave.runs.trace import Trace
+from conclave.systems.logs.acts import Does, Evidence
 from conclave.systems.logs.event import RESTARTED, Event, Fact, Line, What
 from conclave.systems.logs.fits import Names
+
+HEARSAY = "only a follower tells of this leader"
 
 
 @dataclass(frozen=True)
@@ -32,13 +35,24 @@ def leads(facts: Sequence[Fact]) -> list[Lead]:
     """All leaders that the logs tell of, in order."""
     ordered = sorted(facts, key=lambda one: one.line.time)
     places = [k for k, one in enumerate(ordered) if one.what is What.LEADS]
+    sought = {(one.node, one.term): one for one in ordered if one.what is What.SEEKS}
+    ends = {}
+    """For each leader, the next line that tells of its end."""
+    following: dict[Any, Fact] = {}
+    for k in reversed(range(len(ordered))):
+        if ordered[k].what is What.ENDS:
+            following[ordered[k].node] = ordered[k]
+        elif ordered[k].what is What.LEADS:
+            ends[k] = following.get(ordered[k].node)
     found = []
     for before, place, after in zip([None, *places], places, [*places[1:], None], strict=False):
         fact = ordered[place]
         end = _end(ordered, place, after)
-        gap, why = _beginning(ordered, before, place)
+        own = sought.get((fact.node, fact.term))
+        own = own if own is not None and own.line.time <= fact.line.time else None
+        gap, why = _beginning(ordered, before, place, own, None if before is None else ends[before])
         seconds = None if end is None or not fact.line.time else max(end - fact.line.time, 0)
-        found.append(Lead(fact.node, fact.term, fact.line, seconds, gap, why))
+        found.append(Lead(fact.node, fact.term, fact.line, seconds, gap, fact.why or why))
     return found
 
 
@@ -61,18 +75,16 @@ def _end(ordered: Sequence[Fact], place: int, after: int | None) -> float | None
     return since if since is not None or after is None else ordered[after].line.time
 
 
-def _beginning(ordered: Sequence[Fact], before: int | None, place: int) -> tuple[float | None, str]:
-    """How long nobody had led before a leader, and why the election had begun."""
+def _beginning(
+    ordered: Sequence[Fact], before: int | None, place: int, own: Fact | None, ends: Fact | None
+) -> tuple[float | None, str]:
+    """How long nobody had led before a leader, and why the election had begun.
+
+    own: where the leader began to seek its term. ends: where the leader before tells of its end.
+    """
     fact = ordered[place]
     sought = [one for one in ordered[0 if before is None else before + 1 : place] if one.what is What.SEEKS]
-    own = next(
-        (
-            one
-            for one in reversed(ordered[:place])
-            if one.what is What.SEEKS and (one.node, one.term) == (fact.node, fact.term)
-        ),
-        next((one for one in reversed(sought) if one.node == fact.node), sought[-1] if sought else None),
-    )
+    own = own or next((one for one in reversed(sought) if one.node == fact.node), sought[-1] if sought else None)
     if before is None:
         starts = [one for one in ordered[:place] if one.what is What.STARTS]
         if starts:
@@ -83,12 +95,22 @@ def _beginning(ordered: Sequence[Fact], before: int | None, place: int) -> tuple
     if own is not None and own.why:
         return gap, own.why
     old = ordered[before]
-    ends = next((one for one in ordered[before + 1 :] if one.what is What.ENDS and one.node == old.node), None)
     if ends is not None and ends.why == RESTARTED and ends.line.time > fact.line.time:
         return gap, f"{old.node} was down, until {ends.line.clock[:8]}"
     if ends is not None and ends.why and ends.line.time <= fact.line.time:
         return gap, f"{old.node} {ends.why}"
     return gap, f"{own.node if own else fact.node} heard nothing from {old.node}"
+
+
+def hearsay(evidence: Evidence, facts: Sequence[Fact]) -> list[Fact]:
+    """The leaders that only their followers tell of, each with the first line that names it."""
+    known = {one.term for one in facts if one.what is What.LEADS}
+    named = [one for acts in evidence.acts.values() for one in acts if one.does is Does.FOLLOW and one.other]
+    first: dict[int, Fact] = {}
+    for one in sorted(named, key=lambda one: one.line.time):
+        if one.term is not None and one.term not in known:
+            first.setdefault(one.term, Fact(What.LEADS, one.other, one.line, one.term, HEARSAY))
+    return list(first.values())
 
 
 def told_by(trace: Trace, told: Sequence[Event | None], names: Names) -> Iterator[Fact]:

@@ -119,4 +119,4 @@ def _places(text: bytes, word: bytes) -> Iterator[int]:
 def stem(file: str) -> str:
     """What a file is called, without endings such as ``.log.1.gz``."""
     name = Path(file).name
-    return re.sub(r"(\.(log|txt|json|jsonl|out|err|gz|\d+))+$", "", name) or name
+    return re.sub(r"(\.(log|txt|json|jsonl|out|err|gz|\d+)|[.-]\d{4}-?\d\d-?\d\d[\dT-]*)+$", "", name) or name

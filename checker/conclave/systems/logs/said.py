@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from collections import deque
 from collections.abc import Iterator, Mapping
+from itertools import islice
 from typing import Any
 
 from conclave.language.model import State
@@ -72,7 +73,7 @@ class Said:
 
     def to(self, node: Plain) -> list[Message]:
         """The latest messages to a node."""
-        return [message for message in list(self._order)[-MOST_RECENT:] if message.target == node]
+        return [message for message in islice(reversed(self._order), MOST_RECENT) if message.target == node][::-1]
 
     def about(self, event: Event) -> Iterator[Message]:
         """The messages that an event may speak of, the latest first."""
@@ -86,7 +87,7 @@ class Said:
                 index.setdefault(self._key(message, fields), {})[message] = None
             self._index[fields] = index
         key = (self.told.names.nodes[event.node], *(self._wanted(name, known[name]) for name in fields))
-        for message in reversed(list(self._index[fields].get(key, ()))):
+        for message in list(islice(reversed(self._index[fields].get(key, {})), MOST_RECENT)):
             if self.told.is_message(event, message.source, self.networks[message.network].carries, message.content):
                 yield message
 

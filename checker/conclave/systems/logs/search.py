@@ -17,7 +17,7 @@ from math import inf
 from conclave.language.model import State
 from conclave.runs.interpreter import Message, StepOutcome
 from conclave.systems.logs.event import HEARD, SEEN, Event, Logs
-from conclave.systems.logs.said import MOST_RECENT, Said
+from conclave.systems.logs.said import Said
 from conclave.systems.logs.told_steps import Stuck, ToldSteps
 from conclave.systems.logs.unseen import Move, Unseen, Way
 
@@ -74,12 +74,6 @@ class Search:
     def __init__(self, told: ToldSteps, logs: Logs, most: int, order: Order, missing: int = 0) -> None:
         self.told, self.logs, self.most, self.missing = told, list(logs.nodes.values()), most, missing
         self.unseen = None if logs.complete else Unseen(told, logs)
-        self.quiet = frozenset(logs.quiet or ())
-        self.last_asked = [
-            max((place for place, one in enumerate(log) if told.may_take_message(one)), default=-1) for log in self.logs
-        ]
-        """The last event of each node that may need a step of another one which leaves no line: only these may have to
-        come before a step of that node."""
         self.said = Said(told)
         self.order = order
         self.ahead: Mapping[int, float] = {}
@@ -130,7 +124,6 @@ class Search:
 
     def _settle(self, open_: deque[Iterator[Point]], known: dict[object, None], point: Point) -> None:
         """Forget half of the way: it will not be changed any more."""
-        self.is_complete = self.is_complete and not self.quiet
         for _ in range(WINDOW // 2):
             open_.popleft()
         for key in list(known)[: len(known) - WINDOW]:
@@ -179,20 +172,16 @@ class Search:
         """
         pending = self.pending(point)
         if self.unseen is None:
-            is_found = is_sure = False
+            is_found = False
             for k, event in pending:
-                if is_sure and point.at[k] > self.last_asked[k]:
-                    continue
                 found = self._explained(point, k, event, [], point.state)
-                if self.quiet:
-                    found = chain(found, self._after_quiet(point, k, event))
                 first = next(found, None)
-                if first is not None:
+                if first is not None and self._goes_on(first, k, event):
                     yield first
                     yield from found
-                    if self.order is not Order.ALL and (not self.quiet or first.state == point.state):
+                    if self.order is not Order.ALL:
                         return
-                    is_found, is_sure = True, is_sure or first.earlier is point
+                    is_found = True
             if is_found:
                 return
             if point.missing < self.missing:
@@ -213,6 +202,14 @@ class Search:
             for _, event in pending:
                 for moves, state in self.unseen.missing(point.state, event):
                     yield Point(point.at, state, tuple(moves), point, point.missing + 1)
+
+    def _goes_on(self, point: Point, k: int, event: Event) -> bool:
+        """Whether the events that an event is glued to can follow it at once."""
+        if not event.is_glued or point.at[k] == len(self.logs[k]):
+            return True
+        following = self.logs[k][point.at[k]]
+        after = next(self._explained(point, k, following, [], point.state), None)
+        return after is not None and self._goes_on(after, k, following)
 
     def _ways(self, unseen: Unseen, point: Point, k: int, event: Event, lost: Way, faults: bool) -> Iterator[Point]:
         """The ways to explain an event, after unseen steps if need be; those first that say what others log."""
@@ -249,32 +246,6 @@ class Search:
                 self.said.cut(point.said)
                 after = self._say(outcome)
                 yield Point(at, after, (Move(before, outcome, event),), point, point.missing, len(self.said))
-
-    def _after_quiet(self, point: Point, k: int, event: Event) -> Iterator[Point]:
-        """The ways to explain an event after a step that leaves no line, of its node or of one that has sent to it."""
-        names = self.told.names.nodes
-        nodes = [names[event.node]]
-        if self.told.may_take_message(event):
-            senders = names.values() if event.sender is None else [names[event.sender]]
-            nodes = [*(node for node in senders if node != nodes[0]), *nodes]
-        unborn = {names[log[0].node] for log, done in zip(self.logs, point.at, strict=True) if log and not done}
-        unlikely = [names[name] for name in event.unlikely]
-        known = {point.state}
-        for node in sorted(nodes, key=lambda node: (node in unlikely, self.told.leads(point.state, node))):
-            if node in unborn:
-                continue
-            self.said.cut(point.said)
-            self.is_complete = self.is_complete and len(self.said) <= MOST_RECENT
-            arriving = [self.said.arriving(point.state, message) for message in reversed(self.said.to(node))]
-            for before in (*arriving, point.state):
-                for outcome in self.told.by(before, node, self.quiet):
-                    self.said.cut(point.said)
-                    after = self._say(outcome)
-                    if after not in known:
-                        known.add(after)
-                        move = Move(before, outcome, None)
-                        reached = Point(point.at, after, (move,), point, point.missing, len(self.said))
-                        yield from self._explained(reached, k, event, [], after)
 
     def _missing(self, point: Point, event: Event) -> Iterator[Point]:
         """Steps whose lines may be missing: of the node that an event is about, or of who sent it something."""

@@ -7,6 +7,7 @@ from typing import Any, TypeVar
 
 from conclave.language.network import Order
 from conclave.language.params import UNLIMITED
+from conclave.systems.logs.acts import Evidence
 from conclave.systems.logs.event import SEEN, UNTOLD, Event, Fact, Logs, What, add
 from conclave.systems.logs.format import Found, Members
 
@@ -43,7 +44,7 @@ class Telling:
 
     def read(self, lines: Sequence[Found]) -> None:
         """All lines, in order."""
-        for found, following in zip(lines, [*(one.name for one in lines[1:]), ""], strict=True):
+        for found, following in zip(lines, [*(one.name for one in lines[1:]), ""], strict=False):
             self.found, self.following = found, following
             getattr(self, f"on_{found.name}")(found.told)
 
@@ -108,7 +109,9 @@ def read_each(members: Members, begin: Callable[[str], Member]) -> list[Member]:
     return made
 
 
-def logs_of(members: Sequence[Telling], missing: Sequence[str], parameters: Mapping[str, Any]) -> Logs:
+def logs_of(
+    members: Sequence[Telling], missing: Sequence[str], parameters: Mapping[str, Any], evidence: Evidence
+) -> Logs:
     """What members have done. missing: those that others speak of, and that have no log."""
     return Logs(
         {one.name: one.steps for one in members} | {name: [] for name in missing},
@@ -116,4 +119,5 @@ def logs_of(members: Sequence[Telling], missing: Sequence[str], parameters: Mapp
         complete=True,
         facts=tuple(fact for one in members for fact in one.facts),
         missing=tuple(missing),
+        evidence=evidence,
     )

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable, Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, replace
 from itertools import chain
 from math import inf
@@ -131,21 +131,14 @@ class ToldSteps:
         receipts = self.interpreter.steps(state, self._receipts) if self.may_take_message(event) else ()
         return chain(self._own_of.get(node, ()), (step for step in receipts if self.actor(step) == node))
 
-    def by(self, state: State, node: Plain, only: Collection[str] = ()) -> Iterator[StepOutcome]:
-        """What becomes of every step of the algorithm that a node may take, or only of those of some rules."""
+    def by(self, state: State, node: Plain) -> Iterator[StepOutcome]:
+        """What becomes of every step of the algorithm that a node may take."""
         receipts = self.interpreter.steps(state, self._receipts)
         for step in chain(self._own_of.get(node, ()), (step for step in receipts if self.actor(step) == node)):
-            if only and step.rule not in only:
-                continue
             if self.rules[step.rule].action is Action.METHOD and step.rule not in self.environment:
                 outcome = self.perform(state, step)
                 if outcome is not None and outcome.state is not None:
                     yield outcome
-
-    def leads(self, state: State, node: Plain) -> bool:
-        """Whether a node leads, if the model can tell."""
-        self.model.load(state)
-        return hasattr(self.model, "is_leader") and bool(self.model.is_leader(node))
 
     def supposed(self, event: Event, networks: Iterable[str]) -> Iterator[Message]:
         """The message of an event, where no line can tell that it was sent."""
@@ -184,8 +177,6 @@ class ToldSteps:
     def is_message(self, event: Event, source: Plain, carries: Any, content: Plain) -> bool:
         """Whether the message is one that the event may speak of."""
         if not self.may_take_message(event) or (event.sender is not None and self.names.nodes[event.sender] != source):
-            return False
-        if any(self.names.nodes[name] == source for name in event.not_from):
             return False
         return event.message is UNTOLD or self.names.fits(carries, content, event.message)
 

@@ -10,7 +10,7 @@ import pytest
 
 from conclave.checking.find_model import find_model
 from conclave.systems.logs.explain import Explanation, explain, parameters_for
-from conclave.systems.logs.format import Files
+from conclave.systems.logs.files import Files
 
 LOGS = Path(__file__).parents[1]
 FIELD = re.compile(r'([\w-]+)=("[^"]*"|\S*)')

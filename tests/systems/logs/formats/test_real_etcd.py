@@ -15,7 +15,7 @@ import pytest
 
 from conclave.checking.find_model import find_model
 from conclave.systems.logs.explain import explain, parameters_for
-from conclave.systems.logs.format import Files
+from conclave.systems.logs.files import Files
 
 NAMES = "abc"
 PATIENCE = 60

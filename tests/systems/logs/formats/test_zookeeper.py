@@ -8,7 +8,7 @@ import pytest
 
 from conclave.checking.find_model import find_model
 from conclave.systems.logs.explain import Explanation, explain, parameters_for
-from conclave.systems.logs.format import Files
+from conclave.systems.logs.files import Files
 
 LOGS = Path(__file__).parent.parent / "zookeeper"
 

@@ -8,10 +8,13 @@ from __future__ import annotations
 
 import re
 from collections.abc import Mapping
+from dataclasses import replace
 from typing import Any
 
+from conclave.runs.words import listed
 from conclave.systems.logs.event import RESTARTED, SEEN, Event, Line, Logs, What
 from conclave.systems.logs.format import NOTHING, Format, Members, Told, matching
+from conclave.systems.logs.formats.etcd_acts import clusters, evidence
 from conclave.systems.logs.telling import RAFT, Telling, logs_of, read_each
 
 KINDS = {"MsgVote": "VOTE", "MsgPreVote": "PRE_VOTE", "MsgApp": "APP", "MsgHeartbeat": "APP", "MsgSnap": "APP"}
@@ -29,7 +32,8 @@ PATTERNS = {
         "members": ME + r"switched to configuration voters=\((?P<voters>[\d ]*)\)",
         "time_out": ME + r"is starting a new election at term (?P<term>\d+)",
         "take_over": ME + r"\[term:? (?P<term>\d+)\] received MsgTimeoutNow from (?P<sender>\w+)",
-        "hand_over": ME + r"(?:sends MsgTimeoutNow to (?P<target>\w+)|\[term \d+\] starts to transfer leadership to )",
+        "hand_over": ME
+        + r"(?:sen[dt]s? MsgTimeoutNow to (?P<target>\w+)|\[term \d+\] starts to transfer leadership to )",
         "lose_quorum": ME + r"stepped down to follower since quorum is not active",
         "higher": ME + r"\[term: (?P<old>\d+)\] received a (?P<kind>\w+) message with higher term from "
         r"(?P<sender>\w+) \[term: (?P<term>\d+)\]",
@@ -38,14 +42,17 @@ PATTERNS = {
         r"(?:for|from) (?P<sender>\w+) \[logterm: (?P<its_logterm>\d+), index: (?P<its_index>\d+)\] "
         r"at term (?P<term>\d+)",
         "ask": ME + OWN + r"\] sent (?:\w+ |vote )?request to (?P<target>\w+) at term (?P<term>\d+)",
-        "refusal": ME + r"received (?:\w+|vote) rejection from (?P<sender>\w+) at term (?P<term>\d+)",
+        "refusal": ME + r"received (?P<kind>\w+) rejection from (?P<sender>\w+) at term (?P<term>\d+)",
         "old_vote": ME + r"received vote from (?P<sender>\w+) at term (?P<term>\d+)",
         "vote": ME + r"received (?P<kind>\w+) from (?P<sender>\w+) at term (?P<term>\d+)",
         "role": ME + r"became (?P<role>follower|candidate|pre-candidate|leader) at term (?P<term>\d+)",
         "leader": r"raft\.node: " + ME + r"(?:elected leader|changed leader from \w+ to) (?P<leader>\w+) "
         r"at term (?P<term>\d+)",
         "no_leader": r"raft\.node: " + ME + r"lost leader (?P<leader>\w+) at term (?P<term>\d+)",
-        NOTHING: ME + r"(?:(?:\[quorum: ?\d+\] )?has received \d+|no leader at term|is unpromotable|ignoring MsgHup"
+        "forget": ME + r"forgetting leader \w+ at term (?P<term>\d+)",
+        NOTHING: r"[mM]sgApp\b|[mM]sgAppResp\(|snapshot|dropping (?:proposal|\w+ \w+ msg)|but is not promotable|"
+        + ME
+        + r"(?:(?:\[quorum: ?\d+\] )?has received \d+|no leader at term|is unpromotable|ignoring MsgHup"
         r"|cannot campaign|\[term:? \d+(?: state \w+)?\] (?:ignored|transfer|abort|is already|no leader)"
         r"|\[commit: |\[logterm: \d+, index: \d+\] (?:rejected MsgApp|found)|initialized|restored|paused|resumed"
         r"|(?:failed|is going) to )",
@@ -98,6 +105,9 @@ class _Member(Telling):
         self.will_follow = False
         """Whether the last line has told why the member becomes a follower."""
         self.handed_by = ""
+        self.asked: set[str] = set()
+        self.has_stood = False
+        """Whether the log has the line in which the member became what it is."""
 
     def set(self, role: str, term: int) -> None:
         """What the member is from here on."""
@@ -139,12 +149,13 @@ class _Member(Telling):
     def undo(self, term: int) -> None:
         """What a process did last may not have got to the disk: then nobody else has heard of it."""
         while self.steps and isinstance(lost := self.steps[-1].has.get("term"), int) and lost > term:
-            if self.cluster.heard.get((self.name, lost), self.found.line.time) < self.found.line.time:
+            is_heard = self.cluster.heard.get((self.name, lost), self.found.line.time) < self.found.line.time
+            if is_heard or self.steps[-1].has.get("leader"):
                 return
             self.steps.pop()
 
     def on_members(self, told: Told) -> None:
-        voters = len(told["voters"].split())
+        voters, self.asked = len(told["voters"].split()), set()
         if voters:
             self.seen().given["voters"] = voters
 
@@ -229,8 +240,10 @@ class _Member(Telling):
             self.known.discard("voted_for")
 
     def on_ask(self, told: Told) -> None:
+        """A candidate asks all who vote, and no learner."""
         if self.role:
             self.go_on().given["log"] = self.cluster.ranks[int(told["logterm"]), int(told["index"])]
+            self.asked.add(told["target"])
 
     def on_vote(self, told: Told) -> None:
         if told["sender"] == self.name or not self.role:  # its own vote is part of the election that it began
@@ -239,6 +252,8 @@ class _Member(Telling):
         kind = "VOTE_RESP" if is_vote else "PRE_VOTE_RESP"
         event = self.hear("on_answer", told["sender"], kind, term if is_vote else term + 1)  # it is about the next term
         self.heard[-1] = event, term
+        if self.asked and self.has_stood:
+            event.given["voters"] = len(self.asked) + 1
         self.before(term=term)
 
     def on_refusal(self, told: Told) -> None:
@@ -261,6 +276,7 @@ class _Member(Telling):
             seeks = term + (role == "PRE_CANDIDATE")
             self.tell(What.SEEKS, seeks, f"{self.handed_by} handed over" if self.handed_by else "")
         self.set(role, term)
+        self.asked, self.has_stood = set(), True
         if role == "LEADER":
             self.why_no_more = ""
             self.tell(What.LEADS, term)
@@ -312,6 +328,11 @@ class _Member(Telling):
             self.set("FOLLOWER", term)
         self.then(leader=leader)
         self.after(term=term)
+
+    def on_forget(self, told: Told) -> None:
+        """The application tells a follower that its leader is gone."""
+        self.seen().given["leader"] = None
+        self.known.discard("leader")
 
     def on_no_leader(self, told: Told) -> None:
         if self.role:
@@ -369,7 +390,13 @@ def _read(members: Members) -> Logs:
         if event.unlogged and event.message["kind"] == "PRE_VOTE":
             event.message["term"] = term + 1
     prevote = any("PreVote" in (one.get("kind") or "") or one.get("role") == "pre-candidate" for one in members.told)
-    return logs_of(made, members.missing, {**RAFT, "logs": max(len(cluster.ranks), 1), "prevote": prevote})
+    parameters = {**RAFT, "logs": max(len(cluster.ranks), 1), "prevote": prevote}
+    groups = clusters(members)
+    logs = logs_of(made, members.missing, parameters, replace(evidence(members), is_one_cluster=len(groups) < 2))
+    if len(groups) > 1:
+        named = "; ".join(map(listed, groups))
+        return replace(logs, hint=f"these are the logs of {len(groups)} clusters ({named}): give those of one")
+    return logs
 
 
 FORMAT = Format(
@@ -379,4 +406,6 @@ FORMAT = Format(
     _looks,
     _read,
     members=("me", "sender", "leader", "vote", "voters", "target"),
+    addressed=("voters", "target"),
+    model="raft",
 )

@@ -1,24 +1,42 @@
 """The log of Consul and Nomad as steps of ``models/raft.py``, at any level.
 
-Votes leave no line at the voter: that a candidate has won tells how many it got, and the search finds voters who could
-give them. Nor does a follower tell its term: the next line that names a term does. A pre-vote binds nobody, so that the
-election begins when it is won.
+Votes leave no line at the voter: a winner tells how many it got, and members that can have given them are chosen. Nor
+does a follower tell its term or its leader when they change: it takes those steps before the next line that names one.
+A pre-vote binds nobody, so that the election begins when it is won.
 """
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
-from dataclasses import replace
-from typing import Any
+from bisect import bisect_left, bisect_right
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass, replace
+from math import inf
 
-from conclave.systems.logs.event import RESTARTED, Logs, What
+from conclave.systems.logs.event import RESTARTED, Event, Line, Logs, What
 from conclave.systems.logs.format import Format, Found, Members, Told
-from conclave.systems.logs.formats.hashicorp_lines import STOP, find, looks, others, voters
+from conclave.systems.logs.formats.hashicorp_acts import evidence
+from conclave.systems.logs.formats.hashicorp_lines import STOP, find, looks, others
 from conclave.systems.logs.naming import named
-from conclave.systems.logs.telling import RAFT, Telling, logs_of, read_each
+from conclave.systems.logs.telling import RAFT, Telling, logs_of
 
 LATE = 1.0
-"""So many seconds a message may take, or clocks be apart, where a log begins."""
+"""So many seconds a message may take, or clocks be apart."""
+
+MOST_VOTES = 8
+"""No cluster is so large that a leader needs more."""
+
+TIME_OUTS = ("time_out", "try_again")
+
+
+@dataclass(frozen=True)
+class _Win:
+    """An election that was won. unreachable: who got no request for a vote."""
+
+    name: str
+    term: int
+    line: Line
+    tally: int
+    unreachable: frozenset[str]
 
 
 class _Member(Telling):
@@ -28,283 +46,313 @@ class _Member(Telling):
         super().__init__(name)
         self.cluster = cluster
         self.role = ""
+        self.leader: str | None = None
         self.last_leader = ""
         """Who led before the member timed out."""
-        self.is_time_out = False
+        self.is_time_out = True
         """Whether the last line told why the member stands: else, the leader has handed over to it."""
         self.gives_up = ""
         """Why a leader will step down."""
         self.has_raced = False
         """Whether it follows in the term of its election or in the one before: which of them is not known."""
-        self.unreachable: list[str] = []
-        """Who got no request for a vote in this election."""
+        self.to_vote = sorted(cluster.votes_of.get(name, ()), key=lambda one: -one.term)
+        """The elections in which it has yet to vote; the next one last."""
+        self.latest: float = inf
+        """The next term that one of its lines tells."""
 
-    def join(self, role: str, **given: Any) -> None:
-        """The log begins in the middle, and this line is the first to tell what the member is."""
-        if not self.role:
-            self.role = role
-            first = self.seen()
-            first.time = 0  # before it votes for anybody
-            first.given.update({"role": role, "term": self.cluster.first_term} | given)
-            self.known.update(("role", "term", *given))
+    def read(self, lines: Sequence[Found]) -> None:
+        latest: list[float] = [inf]
+        for one in reversed(lines):
+            latest.append(inf if one.name == "start" and one.told["index"] == "0" else _term_before(one, latest[-1]))
+        for one, term in zip(lines, reversed(latest), strict=False):
+            self.found, self.latest = one, term
+            if not self.steps and one.name not in ("start", "stop"):
+                self.seen()
+            getattr(self, f"on_{one.name}")(one.told)
+        self.vote(inf)
 
-    def is_in(self, term: int) -> None:
-        """The member was in a term when it wrote the line."""
-        is_first = not self.term or self.found.line.time <= self.cluster.begins
-        if self.has_raced or self.cluster.may_be_old(term, is_first):
-            self.known.discard("term")
-        self.has_raced = False
-        self.before(term=term)
+    def infer(self, step: str, sender: str, kind: str, term: int, line: Line) -> Event:
+        """The member has got a message, of which its log has no line."""
+        event = Event(self.name, step, sender, {"kind": kind, "term": term}, time=line.time, lines=[line])
+        event.is_inferred = True
+        self.steps.append(event)
+        self.term, self.role, self.leader = term, "FOLLOWER", None
+        return event
+
+    def vote(self, until: float) -> None:
+        """The member casts its votes up to a term."""
+        while self.to_vote and self.to_vote[-1].term <= until:
+            win = self.to_vote.pop()
+            self.infer("on_request", win.name, "VOTE", win.term, win.line).sent = {"kind": "VOTE_RESP"}
+
+    def reach(self, term: int) -> None:
+        """The member was in a term when it wrote the line. Anybody may have told it of that term."""
+        self.vote(term)
+        if term < self.term and self.has_raced:
+            self.seen().given.update(term=term, voted_for=None)
+        elif term > self.term:
+            sender = next((name for name in self.cluster.names if name != self.name), self.name)
+            self.infer("on_answer", sender, "APP_RESP", term, self.found.line).unlogged = self.cluster.has_begun(term)
+        self.term, self.has_raced = term, False
 
     def follows(self, leader: str) -> None:
         """The member names its leader."""
-        if self.cluster.is_whole or self.cluster.first_win.get(leader, self.found.line.time) < self.found.line.time:
-            self.known.add("leader")
-        else:
-            self.known.discard("leader")
-        self.before(leader=leader)
+        if leader == self.leader and self.role == "FOLLOWER":
+            return
+        term = self.cluster.term_of(leader, self.found.line.time, self.term, self.latest)
+        if term is None and any(one.term < self.term for one in self.cluster.wins.get(leader, ())[:1]):
+            self.has_raced = True  # a heartbeat of the leader before has arrived while it became a candidate
+            return
+        self.vote(term or self.term)
+        event = self.infer("on_leader", leader, "APP", term or self.term, self.found.line)
+        event.unlogged = term is None and not self.cluster.is_whole
+        self.leader = leader
+
+    def join_as_leader(self) -> None:
+        """The log begins while the member leads."""
+        if not self.role:
+            self.seen().given.update(role="LEADER", leader=self.name, term=self.term)
+            self.role = "LEADER"
 
     def on_start(self, told: Told) -> None:
         is_new = told["index"] == "0"
         if self.steps:
             self.end(RESTARTED)
+            if is_new:
+                self.vote(max((one.term for one in self.to_vote if one.line.time < self.found.line.time), default=0))
             self.begin("crash")
             self.begin("restart")
         else:
             self.seen()
-            self.before(role="FOLLOWER", leader=None)
         if is_new:
-            self.steps[-1].given.update(term=1, voted_for=None)
-            self.known.update(("term", "voted_for"))
+            self.seen().given.update(term=1, voted_for=None)
+            self.term = 1
         self.tell(What.STARTS, 0, "" if is_new else "again")
-        self.role = "FOLLOWER"
+        self.role, self.leader, self.is_time_out = "FOLLOWER", None, False
 
     def on_follow(self, told: Told) -> None:
-        """A leader or a candidate gives up. A line before may have told why; else, it has heard of a later term.
-
-        A heartbeat that arrives while a node becomes a candidate makes it follow the leader before.
-        """
-        self.join("FOLLOWER")
-        if self.role == "LEADER" and self.gives_up:
-            self.begin("early_timeout", message=None)
-            self.before(role="LEADER")
-            self.then(role="FOLLOWER", leader=None)
-        if self.role == "CANDIDATE" and self.cluster.is_old(told["leader"], self.term):
-            self.seen().given.update(role="FOLLOWER", leader=told["leader"])
-            self.has_raced = True
-        elif told["leader"] or (self.role in ("CANDIDATE", "LEADER") and not self.gives_up):
-            self.seen()
-            self.before(role="FOLLOWER")
+        """A leader or a candidate gives up. A line before may have told why; else, it has heard of a later term."""
+        if self.role == "LEADER":
+            self.begin("early_timeout", message=None, had={"role": "LEADER"}, has={"role": "FOLLOWER"})
         else:
-            self.go_on()
-        if told["leader"] and not self.has_raced:
-            self.follows(told["leader"])
+            self.seen()
         self.end(self.gives_up or "heard of a later term")
+        self.role, self.leader, self.gives_up, self.is_time_out = "FOLLOWER", None, "", False
+        if told["leader"] not in ("", self.name):
+            self.follows(told["leader"])
         self.tell(What.GIVES_UP, self.term)
-        self.role, self.gives_up = "FOLLOWER", ""
 
     def on_time_out(self, told: Told) -> None:
-        self.last_leader, self.is_time_out = told["leader"], True
+        self.last_leader, self.is_time_out = told.get("leader", "") if self.found.name == "time_out" else "", True
 
-    def on_try_again(self, told: Told) -> None:
-        self.last_leader, self.is_time_out = "", True
+    on_try_again = on_time_out
 
     def on_stand(self, told: Told) -> None:
         """With pre-votes, the member asks first, unless the leader has handed over to it."""
-        self.join("FOLLOWER")
         term, time = int(told["term"]), self.found.line.time
         self.tell(What.SEEKS, term, "" if self.is_time_out else f"{self.cluster.leader_at(time)} handed over")
+        if self.last_leader not in ("", self.name):
+            self.leader = None  # it may have won again since
+            self.follows(self.last_leader)
         if self.cluster.asks_first is not False and self.is_time_out:
-            self.seen()
-            self.is_in(term - 1)
+            self.reach(term - 1)
+            self.seen().had["term"] = term - 1
+            self.role, self.leader = "FOLLOWER", None
         else:
             self.stand(term)
-        if self.last_leader:
-            self.follows(self.last_leader)
-        self.last_leader, self.is_time_out = "", False
-        self.term = term
+        self.last_leader, self.is_time_out, self.term_was_sought = "", False, True
 
     def on_would_win(self, told: Told) -> None:
-        self.join("FOLLOWER")
         self.stand(int(told["term"]))
-        if int(told["tally"]) < int(told["votesNeeded"]):
-            self.after(role="FOLLOWER")  # too few would vote for it
 
     def stand(self, term: int) -> None:
         """The member begins a new term."""
-        self.begin("early_timeout", message=None)
-        self.is_in(term - 1)
-        self.then(term=term)
-        self.role, self.term, self.unreachable = "CANDIDATE", term, []
-
-    def on_no_answer(self, told: Told) -> None:
-        """An old request may fail late; only newer versions tell its term."""
-        if self.role == "CANDIDATE" and (
-            int(told["term"]) == self.term if "term" in told else "connection refused" in told["error"]
-        ):
-            self.unreachable.append(told["target"])
-
-    def on_would_lose(self, told: Told) -> None:
-        """``_Cluster`` has read it."""
+        self.reach(term - 1)
+        win = self.cluster.won.get((self.name, term))
+        voters = self.cluster.size if win is None else self.cluster.voters_at(win)
+        self.begin("early_timeout", message=None, had={"term": term - 1}, has={"term": term}, given={"voters": voters})
+        self.role, self.term, self.leader = "CANDIDATE", term, None
 
     def on_win(self, told: Told) -> None:
         """A vote for each but the member's own."""
-        self.term = int(told.get("term") or self.term or self.cluster.first_term)
-        if not self.role:
-            self.join("LEADER", term=self.term, voted_for=self.name, leader=self.name)
+        win = self.cluster.at.get(self.found.line)
+        if win is None:
+            self.role = self.role if self.term_was_sought else ""
+            self.join_as_leader()
             return
-        message = {"kind": "VOTE_RESP", "term": self.term}
-        behind = self.cluster.behind(self.term, self.found.line.time)
-        for _ in range(int(told["tally"]) - 1):
-            vote = self.begin("on_answer", None, dict(message), unlikely=behind)
-            vote.not_from = tuple(self.unreachable)
-        self.steps[-1].given["voters"] = self.cluster.voters_at(self.found.line.time)
-        self.then(role="LEADER", term=self.term)
-        self.role = "LEADER"
+        if (self.role, self.term) != ("CANDIDATE", win.term):
+            self.stand(win.term)
+        for voter in self.cluster.voters_of[win]:
+            self.begin("on_answer", voter, {"kind": "VOTE_RESP", "term": win.term})
+        self.go_on()
+        self.then(role="LEADER", term=win.term)
+        self.role, self.told_term = "LEADER", win.term
+
+    term_was_sought = False
+    """Whether a line has told that it stands."""
+    told_term = 0
+    """The term of its last election, if a line tells it."""
 
     def on_lead(self, told: Told) -> None:
-        self.join("LEADER", leader=self.name)
-        self.go_on()
-        self.role, self.gives_up = "LEADER", ""
-        self.leads = True
-        self.tell(What.LEADS, self.term)
+        self.join_as_leader()
+        self.seen().had["role"] = "LEADER"
+        self.gives_up, self.leads = "", True
+        self.tell(What.LEADS, self.told_term)
 
     def on_refuse(self, told: Told) -> None:
         """The member names its leader."""
         if told["leader"] == self.name:
-            self.join("LEADER", leader=self.name)
-        self.join("FOLLOWER")
+            self.join_as_leader()
+        else:
+            self.follows(told["leader"])
         self.seen()
-        self.follows(told["leader"])
 
     def on_has_voted(self, told: Told) -> None:
-        self.join("FOLLOWER")
-        self.seen()
-        self.is_in(int(told["term"]))
+        self.reach(int(told["term"]))
+        self.seen().had["term"] = self.term
 
     def on_lose_quorum(self, told: Told) -> None:
-        self.will_give_up("lost its majority")
-
-    def on_stale(self, told: Told) -> None:
-        """A leader steps down in its term when a member has a later one."""
-        self.will_give_up("heard of a later term")
-
-    def on_leave(self, told: Told) -> None:
-        self.will_give_up("left the cluster")
-
-    def will_give_up(self, why: str) -> None:
         """A leader steps down in its term."""
-        self.join("LEADER", leader=self.name)
+        self.join_as_leader()
         if self.role == "LEADER":
-            self.gives_up = why
+            self.gives_up = STEPS_DOWN[self.found.name]
+
+    on_stale = on_leave = on_lose_quorum
 
     def on_stop(self, told: Told) -> None:
         self.end("was stopped")
 
-    def on_replicate(self, told: Told) -> None:
-        """Only tells whose log it is."""
-
     def on_configure(self, told: Told) -> None:
-        """``_Cluster`` has read it."""
+        """The line tells no step."""
+
+    on_no_answer = on_would_lose = on_reject = on_replicate = on_configure
+
+
+STEPS_DOWN = {"lose_quorum": "lost its majority", "stale": "heard of a later term", "leave": "left the cluster"}
 
 
 class _Cluster:
     """What the lines of all members tell together."""
 
     def __init__(self, members: Members) -> None:
-        lines = [one for found in members.found.values() for one in found]
-        wins = [list(_wins(found)) for found in members.found.values()]
-        self.asks_first = _asks_first(lines, [one for found in wins for one in found])
+        found = members.found
+        lines = [one for own in found.values() for one in own]
+        self.asks_first = _asks_first(found)
         """Whether members hold pre-votes; None if no line tells."""
-        self.is_whole = all(
-            found[0].name == "start" and found[0].told["index"] == "0" for found in members.found.values()
-        )
-        """Whether the logs begin with the cluster."""
-        self.begun = {
-            int(one.told["term"]) for one in lines if one.name == ("would_win" if self.asks_first else "stand")
-        }
-        self.begun |= {int(one.told["term"]) for found in wins for began, one in found if "term" in one.told}
-        """The terms that began in these logs."""
-        terms = [
-            int(one.told["term"]) for one in lines if one.name in ("stand", "would_win", "win") and "term" in one.told
-        ]
-        self.first_term = 1 if self.is_whole else min(terms, default=2) - 1
-        self.begins = max(found[0].line.time for found in members.found.values()) + LATE
-        """From here on, all members have a log."""
-        self.first_win = {name: found[0][1].line.time for name, found in zip(members.found, wins, strict=True) if found}
-        """When each member has first won an election that its log tells from the beginning."""
-        self.won: dict[str, list[int]] = {}
-        for name, found in members.found.items():
-            stood = 0
-            for one in found:
-                stood = int(one.told["term"]) if one.name == "stand" else stood
-                if one.name == "win":
-                    self.won.setdefault(name, []).append(stood)
-        self.sizes = sorted((one.line.time, len(known)) for one in lines if (known := voters(one.told)))
-        self.found = members.found
-        self.size = len(members.found) + len(members.missing)
-        quorum = max((int(one.told["tally"]) for one in lines if one.name == "win"), default=1)
-        self.silent = [f"member {k + 1}" for k in range(self.size, 2 * quorum - 1)]
+        self.wins = {name: list(_wins(name, own)) for name, own in found.items()}
+        self.at = {win.line: win for wins in self.wins.values() for win in wins}
+        self.won = {(win.name, win.term): win for win in self.at.values()}
+        quorum = min(max((win.tally for win in self.at.values()), default=1), MOST_VOTES)
+        self.names = [*found, *members.missing]
+        self.silent = [f"member {k + 1}" for k in range(len(self.names), 2 * quorum - 1)]
         """Members that no line names: there have to be more to elect a leader."""
-        self.size += len(self.silent)
-
-    def may_be_old(self, term: int, is_first: bool) -> bool:
-        """Whether a term may have begun before the logs. is_first: whether the member has not told of any so far."""
-        if self.is_whole or term in self.begun:
-            return False
-        return is_first or self.asks_first is None or term < min(self.begun, default=term + 1)
-
-    def is_old(self, leader: str, term: int) -> bool:
-        """Whether a leader has won only before a term, as far as the logs tell."""
-        terms = self.won.get(leader)
-        return terms is not None and max(terms) < term
-
-    def behind(self, term: int, time: float) -> tuple[str, ...]:
-        """The members that tell of an earlier term after some time: they have hardly voted in this one."""
-        following = {
-            name: next((one for one in found if one.line.time > time and one.name in ("stand", "has_voted")), None)
-            for name, found in self.found.items()
+        self.names += self.silent
+        self.size = len(self.names)
+        is_new = all(own[0].name == "start" and own[0].told["index"] == "0" for own in found.values())
+        self.is_whole = is_new and self.size == len(found)
+        """Whether all members have logs that begin with the cluster."""
+        self.sought = {int(one.told["term"]) for one in lines if one.name == "stand"}
+        self.sizes = sorted((one.line.time, len(one.told["voters"].split())) for one in lines if one.told.get("voters"))
+        self.terms = {
+            name: [(one.line.time, term) for one in own if (term := _term_before(one, inf)) < inf]
+            for name, own in found.items()
         }
-        return tuple(name for name, one in following.items() if one and int(one.told["term"]) <= term)
+        self.led = sorted((one.line.time, name) for name, own in found.items() for one in own if one.name == "lead")
+        self.stood = {(name, term) for name, own in found.items() for term in self._stood(own)} | set(self.won)
+        self.voters_of = {win: self._voters(win, members) for win in self.at.values()}
+        self.votes_of: dict[str, list[_Win]] = {}
+        for win, voters in self.voters_of.items():
+            for voter in voters:
+                self.votes_of.setdefault(voter, []).append(win)
+
+    def _stood(self, lines: Sequence[Found]) -> Iterator[int]:
+        """The terms in which a member has voted for itself."""
+        is_time_out = True
+        for one in lines:
+            if one.name == "would_win" or (one.name == "stand" and not (is_time_out and self.asks_first is not False)):
+                yield int(one.told["term"])
+            if one.name in (*TIME_OUTS, "stand", "follow", "start"):
+                is_time_out = one.name in TIME_OUTS
+
+    def _voters(self, win: _Win, members: Members) -> list[str]:
+        """Members that can have voted for a winner. One that tells of an earlier term afterwards hardly has."""
+
+        def doubt(name: str) -> tuple[bool, bool]:
+            told = self.terms.get(name, [])
+            place = bisect_right(told, (win.line.time, inf))
+            return place < len(told) and told[place][1] < win.term, name in members.down
+
+        possible = [name for name in self.names if (name, win.term) not in self.stood and name not in win.unreachable]
+        return sorted(possible, key=doubt)[: max(win.tally - 1, 0)]
+
+    def has_begun(self, term: int) -> bool:
+        """Whether a member has stood in a term, or can have done so without a line in these logs."""
+        return term in self.sought or not self.is_whole
+
+    def term_of(self, leader: str, time: float, least: int, most: float) -> int | None:
+        """The term of a leader that a line names: the last one between two terms that it had won by then."""
+        wins = self.wins.get(leader, [])
+        first, end = (
+            bisect_left(wins, least, key=lambda one: one.term),
+            bisect_right(wins, most, key=lambda one: one.term),
+        )
+        if first >= end:
+            return None
+        place = bisect_right(wins, time + LATE, first, end, key=lambda one: one.line.time)
+        if place == first and not self.is_whole and least < wins[first].term - 1:
+            return None  # it may have led before the logs begin
+        return wins[max(place - 1, first)].term
 
     def leader_at(self, time: float) -> str:
         """Who has last begun to lead."""
-        led = [(one.line.time, name) for name, found in self.found.items() for one in found if one.name == "lead"]
-        return max((one for one in led if one[0] < time), default=(0, "the leader"))[1]
+        place = bisect_left(self.led, (time, ""))
+        return self.led[place - 1][1] if place else "the leader"
 
-    def voters_at(self, time: float) -> int:
-        """How many members voted at a time."""
-        known = [size for when, size in self.sizes if when <= time]
-        return known[-1] if known else self.size
+    def voters_at(self, win: _Win) -> int:
+        """How many members voted when a leader won. Only leaders tell when that changes."""
+        place = bisect_right(self.sizes, (win.line.time, inf))
+        size = self.sizes[place - 1][1] if place else self.size
+        return min(2 * win.tally - 1 if size // 2 + 1 != win.tally > 1 else size, self.size)
 
 
-def _wins(lines: Sequence[Found]) -> Iterator[tuple[str, Found]]:
-    """What began each election that a member has won, and the line that tells so."""
-    began, before = "", ""
+def _term_before(found: Found, otherwise: float) -> float:
+    """The term of a member when it wrote a line, if the line tells it."""
+    if found.name in ("stand", "would_win", "has_voted") or (found.name == "win" and "term" in found.told):
+        return int(found.told["term"]) - (found.name != "has_voted")
+    return otherwise
+
+
+def _wins(name: str, lines: Sequence[Found]) -> Iterator[_Win]:
+    """The elections that a member has won, as far as their terms are told."""
+    term = 0
+    unreachable: set[str] = set()
     for one in lines:
-        if one.name == "win" and began:
-            yield began, one
-        if one.name == "stand":
-            began = "time-out" if before in ("time_out", "try_again") else "hand-over"
-        elif one.name in ("would_win", "start"):
-            began = one.name if one.name == "would_win" else ""
-        before = one.name
+        told = one.told
+        if one.name in ("stand", "would_win"):
+            term, unreachable = int(told["term"]), set()
+        elif one.name == "no_answer" and "connection refused" in told["error"] and int(told.get("term", term)) == term:
+            unreachable.add(told["target"])
+        elif one.name == "win" and (term := int(told.get("term", term))):
+            yield _Win(name, term, one.line, int(told["tally"]), frozenset(unreachable))
+            term = 0
 
 
-def _asks_first(lines: Sequence[Found], wins: Sequence[tuple[str, Found]]) -> bool | None:
+def _asks_first(found: Mapping[str, Sequence[Found]]) -> bool | None:
     """Whether members hold pre-votes: some lines tell, and old versions have none."""
-    if any(one.name in ("would_win", "would_lose") or "pre_vote" in one.told for one in lines):
+    lines = [one for own in found.values() for one in own]
+    if any("pre_vote" in one.told for one in lines):
         return True
-    is_known = any(began == "time-out" for began, _ in wins) or any("last-leader" in one.told for one in lines)
-    return False if is_known else None
+    return False if any("last-leader" in one.told for one in lines) else None
 
 
 def _read(told: Members) -> Logs:
     members = named(told, others)
     cluster = _Cluster(members)
-    made = read_each(members, lambda name: _Member(name, cluster))
-    logs = logs_of(made, [*members.missing, *cluster.silent], {**RAFT, "prevote": False})
-    return replace(logs, quiet=("on_request", "on_leader", "on_answer"))
+    made = [_Member(name, cluster) for name in cluster.names]
+    for member in made:
+        member.read(members.found.get(member.name, ()))
+    logs = logs_of(made, (), {**RAFT, "prevote": False}, evidence(members, cluster.asks_first is not False))
+    return replace(logs, missing=(*members.missing, *cluster.silent))
 
 
 FORMAT = Format(
@@ -313,5 +361,7 @@ FORMAT = Format(
     find,
     looks,
     _read,
-    members=("me", "sender", "leader", "target"),
+    members=("me", "sender", "leader", "replica", "target", "voters"),
+    addressed=("target", "voters"),
+    model="raft",
 )

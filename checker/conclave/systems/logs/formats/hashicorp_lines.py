@@ -20,8 +20,9 @@ MESSAGES = {
         "would_win": ("pre-vote successful, starting election", "term tally votesNeeded"),
         "win": ("election won", "tally"),
         "lead": ("entering leader state", ""),
-        "would_lose": ("pre-vote campaign failed|rejecting pre-vote request since (?:our last|node is)", ""),
-        "refuse": ("rejecting (?:pre-)?vote request since we have a leader", "sender leader"),
+        "would_lose": ("pre-vote campaign failed", "tally votesNeeded"),
+        "refuse": ("rejecting (?:pre-)?vote request since we have a (?P<since>leader)", "sender leader"),
+        "reject": (r"rejecting (?:pre-)?vote request since .*?(?P<since>term|index|voter|configuration)", "sender"),
         "has_voted": ("duplicate requestVote for same term", "term"),
         "no_answer": ("failed to make requestVote RPC", "target error"),
         "lose_quorum": ("failed to contact quorum of nodes, stepping down", ""),
@@ -31,10 +32,11 @@ MESSAGES = {
         "configure": ("updating configuration", "servers"),
         NOTHING: (
             "(?:added|removed|updating) peer|pre-vote is disabled|duplicate requestVote from"
-            "|rejecting vote request since (?:our last|node is)|no known peers|not part of stable|heartbeat"
+            "|no known peers|not part of stable|heartbeat"
             " timeout reached, not part|(?:pipelining|aborting pipeline) replication|failed to |appendEntries rejected"
             "|previous log|clearing log|skipping application|restored|copied|starting|snapshot|compacting|removing"
-            "|no logs|opening|[iI]nstall|ignoring installSnapshot|cannot transfer|could not get|target does not support"
+            "|no logs|opening|[iI]nstall|ignoring installSnapshot|cannot transfer"
+            "|could not get|restore committed|expected heartbeat|got unexpected|target does not support"
             # at level DEBUG
             "|(?:calculated )?votes|(?:pre-)?vot(?:e|ing) (?:granted|received|denied|for self)|asking for (?:pre-)?vote"
             "|newer term discovered|lost leadership|leadership transfer|received a requestPreVote|accepted connection",
@@ -49,6 +51,7 @@ STOP = "shutting down server"
 
 KEYS = {
     "from": "sender",
+    "candidate": "sender",
     "peer": "target",
     "last-leader": "leader",
     "last-leader-addr": "leader",
@@ -61,6 +64,10 @@ FIELD = re.compile(r'([\w-]+)=("[^"]*"|\S*)')
 ME = re.compile(r"Node at (?P<me>\S+) \[\w+\]")
 LOOKS = re.compile(r"vote|elect|term\b|leader|candidate|follower|quorum|configuration", re.IGNORECASE)
 VOTER = re.compile(r"Suffrage:Voter ID:\S* Address:(?P<address>[^\s}]+)")
+NUMBERS = ("term", "tally", "votesNeeded")
+PROGRAM = re.compile(r"\b(nomad|server|storage)\.raft\b")
+GROUPS = {"server": "consul", "storage": "vault"}
+"""Several programs on one host may use the package: each is a group."""
 
 
 def _said(line: Line) -> tuple[str, dict[str, str]] | None:
@@ -76,7 +83,9 @@ def _said(line: Line) -> tuple[str, dict[str, str]] | None:
 
 
 def _value(value: Any) -> str:
-    return f"{{{value['Address']}}}" if isinstance(value, Mapping) and "Address" in value else str(value)
+    if isinstance(value, Mapping) and "Address" in value:
+        return f"{{{'Nonvoter' if value.get('Suffrage') else 'Voter'} {value['Address']}}}"
+    return str(value)
 
 
 def find(line: Line) -> tuple[str, Told] | None:
@@ -95,9 +104,17 @@ def find(line: Line) -> tuple[str, Told] | None:
             told[key] = told[KEYS.get(key, key)] = (
                 value.split(" ")[-1].strip("{}") if key in ("target", "peer") else value
             )
+    if any(not told[key].isdigit() for key in NUMBERS if key in told):
+        return None
     for name, (pattern, needed) in MESSAGES.items():
-        if pattern.match(message) and all(key in told for key in needed):
-            return (NOTHING if name == "replicate" and "@module" not in line.fields else name), told
+        if (found := pattern.match(message)) and all(key in told for key in needed):
+            if name == "replicate":
+                if "Voter " not in fields.get("peer", ""):
+                    return NOTHING, {}
+                told["replica"] = told.pop("target")
+            program = PROGRAM.search(line.fields.get("@module") or line.message)
+            told |= {"group": GROUPS.get(program[1], program[1])} if program else {}
+            return name, told | found.groupdict() | {"voters": " ".join(VOTER.findall(told.get("servers", "")))}
     return None
 
 
@@ -107,14 +124,9 @@ def looks(line: Line) -> bool:
     return said is not None and bool(LOOKS.search(said[0]))
 
 
-def voters(told: Told) -> list[str]:
-    """The addresses of the members that vote, if a line tells them."""
-    return VOTER.findall(told.get("servers") or "")
-
-
 def others(lines: Sequence[Found]) -> Iterator[str]:
     """The addresses of other members, as one speaks of them."""
     for one in lines:
-        yield from (one.told[key] for key in ("sender", "target") if key in one.told)
+        yield from (one.told[key] for key in ("sender", "target", "replica") if key in one.told)
         if one.name != "refuse":
             yield one.told.get("leader", "")

@@ -1,78 +1,33 @@
 """MongoDB's log as steps of ``models/raft.py``: replica sets of version 8, at the default level.
 
-Lines are told apart by their numbers (``id``). An election is Raft's with PreVote, which MongoDB calls a dry run. It
-asks for votes in the old term, and members that hear from a primary answer like others. Heartbeats go between all
+An election is Raft's with PreVote, which MongoDB calls a dry run.
+It asks for votes in the old term, and members that hear from a primary answer like others. Heartbeats go between all
 members, and leave no line unless they tell of a new term or a new primary.
 """
 
 from __future__ import annotations
 
-import re
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterator, Sequence
 from typing import Any
 
-from conclave.systems.logs.event import RESTARTED, Event, Line, Logs, What
-from conclave.systems.logs.format import NOTHING, Format, Found, Members, Told
+from conclave.systems.logs.event import HEARD, RESTARTED, Event, Logs, What
+from conclave.systems.logs.format import Format, Found, Members, Told
+from conclave.systems.logs.formats.mongodb_acts import evidence
+from conclave.systems.logs.formats.mongodb_lines import NUMBERED, WORDS, find, looks, prepare
+from conclave.systems.logs.naming import named
 from conclave.systems.logs.telling import RAFT, Telling, logs_of, read_each
-
-IDS = {
-    20698: "restart",
-    4615611: "start",
-    21392: "config",
-    21827: "term",
-    21320: "stored_term",
-    4615652: "time_out",
-    4615660: "take_over",
-    4615661: "step_up",
-    21444: "run",
-    21437: "run_at_once",
-    51799: "answer",
-    23980: "request",
-    21450: "win",
-    2903000: "primary",
-    21402: "higher",
-    21809: "lose_quorum",
-    21347: "hand_over",
-    6015300: "own_vote",
-    21358: "state",
-}
-"""What the lines tell that are steps, or parts of steps."""
-
-WORDS = (
-    "ELECTION", "Updating term", "Updated term", "tate transition", "new primary", "Stepping down from primary",
-    "MongoDB starting", "SERVER RESTARTED", "relinquishing", "replica set config", "Handing off",
-)  # fmt: skip
-_REQUEST = re.compile(r"dryRun: (?P<dry>\w+), term: (?P<term>-?\d+), candidateIndex: (?P<candidate>\d+)")
-_SELF = re.compile(r'name: "[^"]*:(?P<port>\d+)"(?:(?! name: ").)*? self: true')
-_MEMBERS = re.compile(r'_id: (\d+), name: "[^"]*:(\d+)"')
-_GRANTED = re.compile(r"voteGranted: (?P<granted>\w+)")
-
-
-def _find(line: Line) -> tuple[str, Told] | None:
-    number, told = line.fields.get("id"), line.fields.get("attr", {})
-    if not isinstance(number, int) or "ctx" not in line.fields or not isinstance(told, Mapping):
-        return None
-    name = IDS.get(number, NOTHING)
-    if name == "start":
-        return name, {"me": str(told.get("port", ""))}
-    if name == "request":
-        request, response = _REQUEST.search(told.get("request", "")), _GRANTED.search(told.get("response", ""))
-        if request is None or response is None:
-            return None
-        status = told.get("replicaSetStatus", "")
-        own = _SELF.search(status)
-        found: dict[str, Any] = {**request.groupdict(), **response.groupdict(), "members": _MEMBERS.findall(status)}
-        return name, found | ({"me": own["port"]} if own else {})
-    return name, told
 
 
 class _Member(Telling):
     """Makes steps of the lines of one member."""
 
-    def __init__(self, name: str, names: Mapping[str, str]) -> None:
+    def __init__(self, name: str, names: Sequence[str]) -> None:
         super().__init__(name)
         self.names = names
-        """Members by their numbers in the configuration, and by their ports."""
+        self.voters = len(names)
+        self.role = "FOLLOWER"
+        self.is_starting = False
+        """Whether it has not read its term from the disk yet."""
         self.leader: str | None = None
         self.why = ""
         """Why the member leads no more, or seeks to."""
@@ -83,6 +38,14 @@ class _Member(Telling):
 
     def read(self, lines: Sequence[Found]) -> None:
         self.term = next((term for term in map(_term_at, lines, [*lines[1:], None]) if term is not None), 0)
+        self.runs: dict[int, int] = {}
+        """For each line with an answer, the term of the election that its dry run leads to."""
+        term = None
+        for one in reversed(lines):
+            if one.name == "answer" and term is not None:
+                self.runs[id(one)] = term
+            elif one.name in ("run", "lose", "dry_run", "term", "start"):
+                term = one.told["term"] if one.name == "run" else None
         super().read(lines)
 
     def join(self, **given: Any) -> None:
@@ -100,62 +63,82 @@ class _Member(Telling):
         return event
 
     def on_start(self, told: Told) -> None:
-        if self.steps:
+        """Only a log file to which lines are appended tells that this is a restart."""
+        if self.is_starting and self.steps[-1].step == "restart":
             self.go_on()
-            return
-        self.seen()
-        self.before(term=0, role="FOLLOWER", leader=None, voted_for=None)
-        self.first_term = -1
-        self.tell(What.STARTS)
+        elif self.steps:
+            self.on_restart(told)
+        else:
+            self.seen()
+            self.before(term=0, role="FOLLOWER", leader=None, voted_for=None)
+            self.first_term, self.term, self.is_starting = -1, 0, True
+            self.tell(What.STARTS)
 
     def on_restart(self, told: Told) -> None:
         self.join()
         self.end(RESTARTED)
         self.begin("crash")
         self.begin("restart")
-        self.leader = None
+        self.leader, self.role, self.is_starting = None, "FOLLOWER", True
         self.then(role="FOLLOWER", leader=None)
         self.tell(What.STARTS, self.term, "again")
 
-    def on_config(self, told: Told) -> None:
-        """Told to all; ``_names`` has read it."""
+    def on_new(self, told: Told) -> None:
+        """The member has no data: it is new, or will copy that of another one."""
+        self.seen().given.update(term=0, voted_for=None)
+        self.term = 0
 
-    def on_stored_term(self, told: Told) -> None:
-        self.go_on()
+    def on_config(self, told: Told) -> None:
+        self.voters = min(told["voters"], len(self.names))
+
+    def on_self(self, told: Told) -> None:
+        """The line tells no step."""
+
+    on_unfit = on_hand_over = on_stored_term = on_self
+
+    def on_lose(self, told: Told) -> None:
+        """The member is a candidate no more; the model does not mind that it stays one."""
+        self.role = "FOLLOWER"
 
     def on_term(self, told: Told) -> None:
-        """A later term: in the member's own election, in that of another one, or by a heartbeat."""
-        old, new = int(told["oldTerm"]), int(told["newTerm"])
+        """A later term: in the member's own election, in that of another one, or by a heartbeat.
+
+        A term is only stored with a vote or a write, so that a restart may lower it.
+        """
+        old, new = told["old"], max(told["term"], 0)
         self.join()
-        last = self.steps[-1]
-        if self.following == "stored_term" and self.first_term == -1 and new > 0:
-            last.given["term"], self.first_term = new, new  # the log begins with a restart
-            last.given.pop("voted_for", None)
-            self.known.discard("voted_for")
-        if new == 0 or self.following == "stored_term" or last.has.get("term") == new:
+        if self.following == "stored_term" or (self.is_starting and old <= 0 and new < self.term):
+            given = self.seen().given
+            given.update({} if new == self.term else {"term": new, "voted_for": None})
+            self.first_term = new if self.first_term == -1 and new else self.first_term
+        elif new in (0, self.term):
             self.go_on()
         else:
             self.hear(new)
-            self.before(term=old)
-        self.term = new
+            self.before(**({} if self.is_starting else {"term": max(old, 0)}))
+        self.term, self.is_starting = new, self.is_starting and not new
 
     def hear(self, term: int) -> Event:
         """The member follows in a later term, of which anybody may have told it."""
-        anybody = next((name for name in self.names.values() if name != self.name), None)
+        anybody = next((name for name in self.names if name != self.name), None)
         event = self.begin("on_answer", anybody, {"kind": "APP_RESP", "term": term})
         event.unlogged = True
-        self.leader = None
+        self.leader, self.role = None, "FOLLOWER"
         self.then(term=term, role="FOLLOWER")
         return event
 
     def on_time_out(self, told: Told) -> None:
         self.join()
-        self.begin("early_timeout", message=None)
+        self.begin("early_timeout", message=None, given={"voters": max(self.voters, 2) if len(self.names) > 1 else 1})
         self.before(term=self.term)
         self.then(role="PRE_CANDIDATE", leader=None)
-        self.leader = None
+        self.leader, self.role = None, "PRE_CANDIDATE"
         self.tell(What.SEEKS, self.term + 1, self.why)
         self.why = ""
+
+    def on_dry_run(self, told: Told) -> None:
+        if self.role != "PRE_CANDIDATE":
+            self.on_time_out(told)
 
     def on_take_over(self, told: Told) -> None:
         self.why = "it has a higher priority"
@@ -167,36 +150,46 @@ class _Member(Telling):
 
     def on_run(self, told: Told) -> None:
         """A majority would vote for the member."""
-        self.join()
+        self.term = self.term if self.steps else told["term"]
+        self.join(role="CANDIDATE", leader=None, voted_for=self.name, votes=[self.name])
         self.go_on()
-        self.term = int(told["newTerm"])
+        self.term, self.role = told["term"], "CANDIDATE"
         self.then(role="CANDIDATE", term=self.term, voted_for=self.name)
 
     def on_run_at_once(self, told: Told) -> None:
         """The primary hands over, and no dry run is needed."""
+        if self.role != "PRE_CANDIDATE":
+            self.on_step_up(told)
         self.on_run(told)
         self.steps[-1].under = {"prevote": False}
 
     def on_answer(self, told: Told) -> None:
-        term, is_dry = told["term"], told["dryRun"]
-        if told.get("vote") != "yes":
-            return
-        own = {} if is_dry else {"voted_for": self.name}
+        """An answer may come after the election is decided."""
+        term, is_dry = told["term"], told["dry"]
         role = "PRE_CANDIDATE" if is_dry else "CANDIDATE"
-        self.join(role=role, leader=None, votes=[self.name], **own)
+        if not told["granted"]:
+            return
+        if not self.steps:
+            self.join(role=role, leader=None, votes=[self.name], **({} if is_dry else {"voted_for": self.name}))
         kind = "PRE_VOTE_RESP" if is_dry else "VOTE_RESP"
-        self.get("on_answer", self.named(told["from"].rpartition(":")[2]), kind, term + is_dry, term)
+        event = self.get("on_answer", told["sender"], kind, term + is_dry, term)
+        event.given["voters"] = self.voters
+        if is_dry and not self.runs_next(term + 1):
+            event.step = HEARD  # the dry run fails all the same, or is over
+
+    def runs_next(self, term: int) -> bool:
+        """Whether the dry run that the line belongs to leads to an election."""
+        return self.runs.get(id(self.found)) == term
 
     def on_request(self, told: Told) -> None:
         """The member is asked for its vote; the line before may have told that it follows in the term."""
-        term, candidate = int(told["term"]), self.named(told["candidate"])
-        if told["granted"] != "true":
-            self.seen()
+        term, candidate = told["term"], told["sender"]
+        if not told["granted"]:
             return
-        if told["dry"] == "true":
+        if told["dry"]:
             self.join()
-            self.get("on_request", candidate, "PRE_VOTE", term + 1, term).sent = {"kind": "PRE_VOTE_RESP"}
-            self.after(term=term)
+            step = "on_request" if term >= self.term else HEARD  # the line is written late
+            self.get(step, candidate, "PRE_VOTE", term + 1, term).sent = {"kind": "PRE_VOTE_RESP"}
             return
         self.join()
         last = self.steps[-1]
@@ -223,10 +216,9 @@ class _Member(Telling):
 
     def on_primary(self, told: Told) -> None:
         """A heartbeat names a primary; a second one tells nothing new."""
-        leader, term = self.named(str(told["senderAndPrimaryId"])), told["senderTerm"]
+        leader, term = told["sender"], told["term"]
         self.join()
-        if (leader, term) == (self.leader, self.term):
-            self.seen()
+        if (leader, term) == (self.leader, self.term) or term < self.term:
             return
         self.get("on_leader", leader, "APP", term, term)
         self.leader, self.term = leader, term
@@ -235,38 +227,40 @@ class _Member(Telling):
     def on_higher(self, told: Told) -> None:
         """A primary steps down for a later term."""
         self.join(role="LEADER", leader=self.name)
-        self.hear(told["term"])
-        self.before(role="LEADER")
+        if told["term"] > self.term:
+            self.hear(told["term"])
+            self.term = told["term"]
         self.end("a later term began")
 
     def on_lose_quorum(self, told: Told) -> None:
-        self.step_down("lost its majority")
-
-    def on_hand_over(self, told: Told) -> None:
-        self.go_on()
+        if self.leads or not self.steps:
+            self.step_down("lost its majority")
 
     def on_own_vote(self, told: Told) -> None:
-        self.join(role="CANDIDATE", leader=None, voted_for=self.name, votes=[self.name])
+        if len(self.steps) < 3 and self.role != "CANDIDATE":  # the log begins in the middle of its election
+            self.term, self.role = told["term"], "CANDIDATE"
+            self.join()
+            self.seen().given.update(
+                term=self.term, role=self.role, leader=None, voted_for=self.name, votes=[self.name]
+            )
+            self.first_term = self.term
         self.go_on()
 
     def on_state(self, told: Told) -> None:
         """The line itself tells of a step only if a primary was asked to step down."""
-        if told["oldState"] == "PRIMARY" and self.leads:
+        if told["old_state"] == "PRIMARY" and self.leads:
             self.step_down("was asked to step down")
-        elif self.steps:
-            self.go_on()
+        elif told["new"] == "PRIMARY" and not self.leads and self.steps:
+            self.seen().had["role"] = "LEADER"
 
     def step_down(self, why: str) -> None:
         """A primary gives up in its term."""
+        self.join(role="LEADER", leader=self.name)
         self.begin("early_timeout", message=None)
         self.before(role="LEADER")
         self.then(role="FOLLOWER", leader=None)
         self.leader = None
         self.end(why)
-
-    def named(self, number: str) -> str:
-        """The name of a member."""
-        return self.names.get(number, number)
 
 
 def _term_at(found: Found, following: Found | None) -> int | None:
@@ -275,44 +269,42 @@ def _term_at(found: Found, following: Found | None) -> int | None:
     match found.name:
         case "term":
             is_stored = following is not None and following.name == "stored_term"
-            return max(int(told["newTerm"] if is_stored else told["oldTerm"]), 0)
+            return max(int(told["term"] if is_stored else told["old"]), 0)
         case "run" | "run_at_once":
-            return int(told["newTerm"]) - 1
-        case "answer" | "request" | "win":
-            return int(told["term"])
-        case "primary":
-            return int(told["senderTerm"])
+            return max(int(told["term"]) - 1, 0)
+        case "answer" | "request" | "win" | "dry_run" | "own_vote" | "primary":
+            return max(int(told["term"]), 0)
     return None
 
 
-def _names(members: Members) -> dict[str, str]:
-    """Members by their ports and by their numbers in the configuration, of which all lines tell the same."""
-    names = {told: name for name, told in members.ids.items()}
-    ports: dict[str, str] = {}
-    for told in members.told:
-        ports.update(told.get("members", ()))
-        for one in (told.get("config") or {}).get("members", ()):
-            ports[str(one["_id"])] = one["host"].rpartition(":")[2]
-    for name, lines in members.found.items():  # one whose log does not tell its port votes for itself
-        own = next((one.told["lastVote"]["candidateIndex"] for one in lines if one.name == "own_vote"), None)
-        if str(own) in ports:
-            names.setdefault(ports[str(own)], name)
-    silent = [name for name in members.found if name not in [names.get(port) for port in ports.values()]]
-    nameless = [port for port in ports.values() if port not in names]
-    if len(silent) == len(nameless) == 1:
-        names[nameless[0]] = silent[0]
-    return names | {number: names.get(port, port) for number, port in ports.items()}
+def _others(lines: Sequence[Found]) -> Iterator[str]:
+    """The addresses of other members, as one speaks of them."""
+    return (
+        one.told.get("sender") or one.told["target"] for one in lines if one.name in ("answer", "request", "primary")
+    )
 
 
-def _read(members: Members) -> Logs:
-    names = _names(members)
+def _read(told: Members) -> Logs:
+    members = named(told, _others)
+    names = [*members.found, *members.missing]
     made = read_each(members, lambda name: _Member(name, names))
-    missing = tuple(sorted(set(names.values()) - set(members.found)))
     first = {one.name: one.first_term for one in made}
     for event, term in (one for member in made for one in member.heard):
         begins = first.get(event.sender)
-        event.unlogged |= event.sender in missing or begins is None or term <= begins
-    return logs_of(made, missing, {**RAFT, "prevote": True})
+        event.unlogged |= begins is None or term <= begins
+    unsure = {name for name, lines in members.found.items() if not any(one.told.get("me") for one in lines)}
+    unsure |= {name for name in members.missing if name.startswith(NUMBERED)}
+    return logs_of(made, members.missing, {**RAFT, "prevote": True}, evidence(members, frozenset(unsure)))
 
 
-FORMAT = Format("MongoDB", WORDS, _find, lambda line: line.broken and any(word in line.text for word in WORDS), _read)
+FORMAT = Format(
+    "MongoDB",
+    WORDS,
+    find,
+    looks,
+    _read,
+    members=("me", "sender", "target"),
+    addressed=("target",),
+    model="raft",
+    prepare=prepare,
+)

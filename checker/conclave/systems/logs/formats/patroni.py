@@ -1,188 +1,208 @@
-"""Patroni's log as steps of ``models/patroni.py``: version 4, at level INFO.
+"""Patroni's log as steps of ``models/patroni.py``: version 4, at level INFO, of a primary or a standby cluster.
 
-A member writes a line in every loop. What it does not tell shows in the gaps: an agent that hangs, and a member that
-ends.
+A member writes a line in every loop. No line tells that a lock has expired, or that it was given back at a shutdown: if
+a leader writes no more, or follows another one next, its agent has stopped after its last line.
 """
 
 from __future__ import annotations
 
 import re
-from collections.abc import Sequence
+from bisect import bisect_left
+from collections.abc import Mapping, Sequence
 from dataclasses import replace
 
 from conclave.language.params import UNLIMITED
-from conclave.systems.logs.event import PERHAPS_AGAIN, RESTARTED, Event, Line, Logs, What
+from conclave.systems.logs.event import PERHAPS_AGAIN, RESTARTED, Fact, Line, Logs, What
 from conclave.systems.logs.format import NOTHING, Format, Found, Members, Told, matching
+from conclave.systems.logs.formats.patroni_acts import REASONS, SILENCE, evidence
 from conclave.systems.logs.telling import Telling, logs_of
 
+I_AM = r"no action\. I am \((?P<me>[^)]+)\)"
+PROMOTED = r"promoted self to (?:a standby )?leader"
 PATTERNS = {
     name: re.compile(pattern)
     for name, pattern in {
-        "start": r"INFO: Using default value thread_stack_size",
-        "take": r"promoted self to leader by acquiring session lock|INFO: initialized a new cluster",
-        "resume": r"promoted self to leader because I had the session lock",
-        "lead": r"no action\. I am \((?P<me>[^)]+)\), the leader with the lock",
-        "follow": r"no action\. I am \((?P<me>[^)]+)\), a secondary, and following a leader \((?P<leader>[^)]+)\)",
+        "lead": rf"{I_AM}, the (?:standby )?leader with the lock",
+        "follow": rf"{I_AM}, a secondary, and following a (?:standby )?leader \((?P<leader>[^)]+)\)",
+        "owner": r"Lock owner: (?P<owner>\S+); I am (?P<me>\S+)",
+        "start": r"Using default value thread_stack_size|Patroni global thread_pool_size",
+        "take": rf"{PROMOTED} by acquiring session lock|initialized a new cluster|acquired session lock as a leader",
+        "resume": rf"{PROMOTED} because [Ii] had the session lock",
         "offline": r"Demoting self \(offline",
-        "demote": r"Demoting self \(immediate-nolock",
-        "release": r"INFO: Leader key released",
-        "owner": r"INFO: Lock owner: \S+; I am (?P<me>\S+)",
-        "unreachable": r"INFO: DCS is not accessible",
-        NOTHING: r"INFO: (?:Demoting self \((?:graceful|immediate)\)|demot(?:ed|ing) self because|Could not take out"
-        r"|following |not healthy)|no action\. I am \([^)]+\), a secondary",
+        "demote": r"Demoting self \(immediate-nolock|Lost lock while starting up|lost leader (?:lock during|before)",
+        "release": r"Leader key released|removed leader (?:lock because|key after)",
+        "unreachable": r"(?<!because )DCS is not accessible",
+        "not_renewed": r"not promoting because failed to update leader lock",
+        "lose": r"after trying and failing to obtain lock",
+        "behind": r"because i am not the healthiest node",
+        "unfit": r"not healthy enough for leader race",
+        "barred": r"because I am not allowed to (?:promote|become primary)",
+        NOTHING: r"Demoting self \((?:graceful|immediate|demote-cluster)\)|[Dd]emot(?:ed|ing) self because"
+        r"|Demoting primary during|Leader key is not deleted|no action\. I am \([^)]+\)\s*$",
     }.items()
 }
+WORDS = (
+    "no action", "Lock owner", "thread_", "promoted self", "initialized a new", "session lock", "emoting", "eader key",
+    "ost lock", "ost leader", "leader lock", "DCS is not", "obtain lock", "health", "not allowed to",
+)  # fmt: skip
 LOOKS = re.compile(r"promoted self|no action\b|Demoting|Leader key|Lock owner")
-OWNED = ("take", "resume", "lead", "follow", "offline", "demote", "release")
+HOLDS = ("take", "resume", "lead")
+OWNED = (*HOLDS, "follow", "offline", "demote", "release")
 """Lines that tell who has the lock, or had it."""
 
-SILENCE = 15.0
-"""So many seconds without a line, and an agent may hang: by default it writes every 10."""
+LATE = 2.0
+"""So many seconds clocks may differ, beyond what the beginnings of the logs show."""
 
 
 class _Member(Telling):
     """Makes steps of the lines of one member."""
 
-    last = 0.0
-    """When the member has written last."""
-    leads = is_cut_off = False
-    has_looked = False
-    """Whether it has seen another owner of the lock, whom the next lines name."""
-    sees: str | None = None
-
-    def hold(self, found: Found) -> None:
-        """The member had the lock already when the logs began, as a line tells."""
-        self.found, self.last = found, found.line.time
-        self.on_take(found.told)
+    def __init__(self, name: str) -> None:
+        super().__init__(name)
+        self.last: Line | None = None
+        """Its last line that tells of the lock."""
+        self.may_own = False
+        """Whether the lock is its own, unless it has expired."""
+        self.sees: str | None = None
+        self.back: str | None = None
+        """The step by which it comes back, if it is down or does not reach the store."""
 
     def read(self, lines: Sequence[Found]) -> None:
-        self.last = self.last or lines[0].line.time
         for one in lines:
             self.found = one
-            if one.name != "start" and one.line.time - self.last > SILENCE:
-                self.begin("hang", message=None).time = self.last
-                self.begin("go_on", message=None)
-            getattr(self, f"on_{one.name}")(one.told)
-            self.last = one.line.time
+            if one.name not in (*REASONS, "lose", "owner"):
+                getattr(self, f"on_{one.name}")(one.told)
+                self.last = one.line if one.name in OWNED else self.last
 
     def on_start(self, told: Told) -> None:
-        if not self.steps:
+        if self.last is None:
             self.seen()
             self.tell(What.STARTS, why=PERHAPS_AGAIN)
-            return
-        self.end(RESTARTED)
-        self.begin("crash").time = self.last
-        self.seen()  # others notice that it is away
-        self.begin("restart")
-        self.is_cut_off, self.sees = False, None
-        self.tell(What.STARTS, why="again")
+        elif self.back != "restart":
+            self.end(RESTARTED)
+            self.stop("crash", "restart")
+            self.sees = None
+            self.tell(What.STARTS, why="again")
+
+    def stop(self, step: str, back: str) -> None:
+        """The agent has done nothing since its last line."""
+        self.begin(step, message=None).time = self.last.time if self.last else 0
+        self.back = back
+
+    def come_back(self) -> None:
+        """The agent acts again. Nobody else can tell when, so that is right before what it does."""
+        if self.back is not None:
+            self.begin(self.back, message=None, is_glued=True)
+        self.back = None
 
     def on_take(self, told: Told) -> None:
+        """If its lock had expired and nobody else took it, the member resumes as far as the model can tell."""
+        if self.leads:
+            self.stop("hang", "go_on")
         self.come_back()
-        self.begin("take", message=None)
-        self.after(writes=True)
+        self.begin(None if self.may_own else "take", message=None, given={"writes": False})
         self.win()
 
     def on_resume(self, told: Told) -> None:
-        self.come_back()
-        self.begin("resume", message=None)
-        self.after(writes=True)
-        self.win()
+        """The line that told of taking the lock may have been another one, such as that a promotion is postponed."""
+        if not self.leads:
+            self.come_back()
+            self.begin("resume" if self.may_own else "take", message=None)
+            self.win()
 
     def on_lead(self, told: Told) -> None:
-        """Most often this says nothing new; where a log begins, it tells who has the lock."""
-        if not self.leads:
-            self.on_resume(told) if self.sees == self.name else self.on_take(told)
+        """Most often this says nothing new; after a start, it tells who has the lock."""
+        self.on_resume(told)
 
     def win(self) -> None:
         """The database of the member takes writes."""
-        self.leads, self.sees = True, self.name
+        self.after(writes=True)
+        self.leads, self.may_own, self.sees = True, True, self.name
         self.tell(What.LEADS)
 
     def on_follow(self, told: Told) -> None:
-        self.come_back()
-        if self.has_looked:
-            self.seen().had["sees"] = told["leader"]
-            self.sees, self.has_looked = told["leader"], False
-        elif told["leader"] != self.sees:
-            self.begin("look", message=None)
-            self.after(sees=told["leader"])
-            self.sees = told["leader"]
+        if self.leads:
+            self.stop("hang", "go_on")
+            if self.last is not None:
+                self.facts.append(Fact(What.ENDS, self.name, self.last, why="stopped renewing its lock"))
+        if self.back is not None or told["leader"] != self.sees:
+            self.come_back()
+            self.begin("look", message=None, given={"sees": None})
+            self.after(sees=told["leader"], writes=False)
+        self.leads, self.may_own, self.sees = False, False, told["leader"]
 
     def on_offline(self, told: Told) -> None:
-        self.begin("outage", message=None)
-        self.after(writes=False)
-        self.is_cut_off = True
-        self.end("did not reach etcd")
-
-    def come_back(self) -> None:
-        """The member reaches etcd again."""
-        if self.is_cut_off:
-            self.begin("outage_ends", message=None)
-        self.is_cut_off = False
+        self.step_down("did not reach etcd")
 
     def on_demote(self, told: Told) -> None:
-        """An agent notices that it has lost the lock."""
+        """The lock is gone, or could not be renewed: in the model, the member does not reach it."""
+        if self.leads and self.last is not None and self.found.line.time - self.last.time > SILENCE:
+            self.stop("hang", "go_on")
+        self.step_down("had lost the lock" if self.back else "could not renew its lock")
+
+    def step_down(self, why: str) -> None:
+        """The database takes no writes any more, whoever has the lock."""
         self.come_back()
-        self.begin("look", message=None)
+        self.begin("outage", message=None)
         self.after(writes=False)
-        self.has_looked = True
-        self.end("had lost the lock")
+        self.back = "outage_ends"
+        self.end(why)
 
     def on_release(self, told: Told) -> None:
-        self.begin("hand_over", message=None)
-        self.after(writes=False)
-        self.sees = None
+        if self.may_own and self.back is None:
+            self.begin("hand_over", message=None)
+            self.after(writes=False)
+            self.may_own, self.sees = False, None
         self.end("handed over")
 
-    def on_owner(self, told: Told) -> None:
-        """Such lines are held back, and may come late."""
 
-    def on_unreachable(self, told: Told) -> None:
-        """The member waits."""
+def _told_by_others(members: Members) -> dict[str, list[Found]]:
+    """Lines that show a member with the lock, where its own log does not: it is missing, or begins later."""
+    lines = sorted(
+        ((name, one) for name, own in members.found.items() for one in own if one.name in OWNED),
+        key=lambda one: one[1].line.time,
+    )
+    found: dict[str, list[Found]] = {}
+    owner = None
+    for name, one in lines:
+        named = one.told["leader"] if one.name == "follow" else name
+        if one.name in (*HOLDS, "follow") or owner is None:
+            first = next((own.name for own in members.found.get(named, ()) if own.name in (*OWNED, "start")), "")
+            if named != owner and (named in members.missing or (owner is None and first not in HOLDS)):
+                found.setdefault(named, []).extend([] if one.name == "take" else [replace(one, name="take")])
+            owner = named
+    return found
 
 
-def _first_owner(members: Members) -> tuple[str, Found] | None:
-    """Who had the lock when the logs began, and the line that tells so; None if its own log tells it."""
-    lines = [(one.line.time, name, one) for name, lines in members.found.items() for one in lines if one.name in OWNED]
-    _, name, found = min(lines, default=(0.0, "", None), key=lambda one: one[0])
-    owner = found.told["leader"] if found is not None and found.name == "follow" else name
-    own = next((one.name for one in members.found.get(owner, ()) if one.name in OWNED or one.name == "start"), "")
-    return None if found is None or found.name == "take" or own in ("take", "lead") else (owner, found)
+def _is_overtaken(name: str, members: Members, last: Line, takes: Mapping[str, Sequence[float]], since: float) -> bool:
+    """Whether another member got the lock clearly before the last line of a leader."""
+    for other, times in takes.items():
+        ahead = max(members.found[name][0].line.time - members.found[other][0].line.time, 0)
+        place = bisect_left(times, since + LATE)
+        if other != name and place < len(times) and times[place] < last.time - LATE - ahead:
+            return True
+    return False
 
 
 def _read(members: Members) -> Logs:
     made = []
-    first = _first_owner(members)
-    ends = {name: lines[-1].line.time for name, lines in members.found.items()}
-    for name, lines in members.found.items():
+    hearsay = _told_by_others(members)
+    takes = {name: [one.line.time for one in own if one.name == "take"] for name, own in members.found.items()}
+    for name in (*members.found, *members.missing):
         member = _Member(name)
-        if first is not None and first[0] == name:
-            member.hold(first[1])
-        member.read(lines)
-        if ends[name] + SILENCE < max(ends.values()):
-            member.steps.append(Event(name, "crash", time=ends[name], lines=[lines[-1].line]))
+        member.read([*hearsay.get(name, ()), *members.found.get(name, ())])
+        if member.last is not None and member.may_own and member.back is None:
+            since = member.facts[-1].line.time
+            is_replaced = any(times and times[-1] > since for other, times in takes.items() if other != name)
+            if name in members.missing or (is_replaced and not _is_overtaken(name, members, member.last, takes, since)):
+                member.stop("crash", "restart")
         made.append(member)
-    silent = list(members.missing)
-    if first is not None and first[0] in silent:
-        gone = _Member(first[0])
-        gone.hold(first[1])
-        gone.begin("crash")
-        made.append(gone)
-        silent.remove(gone.name)
-    logs = logs_of(made, silent, {"hangs": UNLIMITED, "outages": UNLIMITED, "hand_overs": UNLIMITED})
-    return replace(logs, missing=members.missing)
+    parameters = {"hangs": UNLIMITED, "outages": UNLIMITED, "hand_overs": UNLIMITED}
+    return replace(logs_of(made, (), parameters, evidence(members)), missing=members.missing, needs_order=True)
 
 
 def _looks(line: Line) -> bool:
     return bool(LOOKS.search(line.message))
 
 
-FORMAT = Format(
-    "Patroni",
-    ("INFO: ",),
-    matching(PATTERNS),
-    _looks,
-    _read,
-    members=("me", "leader"),
-)
+FORMAT = Format("Patroni", WORDS, matching(PATTERNS), _looks, _read, members=("me", "leader"), model="patroni")

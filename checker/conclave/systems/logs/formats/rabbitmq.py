@@ -8,16 +8,19 @@ another one votes for it, or when it has won.
 from __future__ import annotations
 
 import re
+from bisect import bisect_right
 from collections.abc import Iterator, Sequence
-from itertools import pairwise
+from dataclasses import replace
 from math import inf
+from urllib.parse import unquote
 
 from conclave.systems.logs.event import RESTARTED, Line, Logs, What
-from conclave.systems.logs.format import NOTHING, Format, Found, Members, Told, matching
+from conclave.systems.logs.format import NOTHING, ByFile, Format, Found, Members, Told, matching
+from conclave.systems.logs.formats.rabbitmq_acts import evidence
 from conclave.systems.logs.naming import named
 from conclave.systems.logs.telling import RAFT, Telling, logs_of, read_each
 
-QUEUE = r"queue '(?P<queue>[^']*)' in vhost '(?P<vhost>[^']*)': "
+QUEUE = r"queue '(?P<queue>[^']*)' in vhost '(?P<vhost>[^']*)':? "
 SERVER = r"\{'?[^,']*'?, ?'?(?P<sender>[^'}]+)'?\}"
 PATTERNS = {
     name: re.compile(pattern)
@@ -26,7 +29,7 @@ PATTERNS = {
         "start": r" node +: (?P<me>\S+@\S+)",
         "stop": r"SIGTERM received|RabbitMQ is asked to stop",
         "vote": rf"{QUEUE}granting vote for {SERVER} .* for term (?P<term>\d+) previous term was (?P<old>\d+)",
-        "refuse": rf"{QUEUE}declining vote (?:for|to) {SERVER} for term (?P<term>\d+)",
+        "refuse": rf"{QUEUE}declining vote (?P<how>for|to) {SERVER} for term (?P<term>\d+)",
         "win": rf"{QUEUE}candidate -> leader in term: (?P<term>\d+)",
         "resume": rf"{QUEUE}await_condition -> leader in term: (?P<term>\d+)",
         "hand_over": rf"{QUEUE}leader -> await_condition in term: (?P<term>\d+)",
@@ -35,10 +38,13 @@ PATTERNS = {
         "give_up": rf"{QUEUE}candidate \w+ with higher term received (?P<old>\d+) -> (?P<term>\d+)",
         "leader": rf"{QUEUE}detected a new leader {SERVER} in term (?P<term>\d+)",
         "lost": rf"{QUEUE}Leader monitor down",
-        "others": rf"{QUEUE}(?:await_condition - |receive_snapshot|follower |term mismatch|leader not in new"
-        r"|\w+: saw|saw |leader saw peer"
-        r"|transfer leadership|delivery_limit|terminating|Forcing|leader cast|command|\d+ comm"
-        r"|worker|aborting|send_pre|handle_event|cannot write|candidate received install)",
+        "delete": rf"{QUEUE}terminating with reason 'delete'",
+        "node": r"rabbit on node '?(?P<node>[^' ]+)'? (?:up|down)",
+        "declare": r"ra: started cluster '?(?P<cluster>.+?)'? with (?P<size>\d+) servers",
+        "others": rf"{QUEUE}(?:await_condition - |receive.snapshot|follower |term mismatch|leader not in new"
+        r"|\w+: saw|saw |leader saw peer|.* unknown (?:peer|leader)|leader saw .* should not happen|handle_leader err"
+        r"|transfer leadership|delivery_limit|terminating|Forcing|leader cast|command|\d+ comm|using recovery"
+        r"|worker|aborting|send_pre|handle_event|cannot write|candidate received install|failed to|apply_with)",
     }.items()
 }
 LOOKS = re.compile(QUEUE + r".*(?:vote|candidate|leader|\bterm\b|election)", re.IGNORECASE)
@@ -49,6 +55,9 @@ def _find(line: Line) -> tuple[str, Told] | None:
     if found is None or line.fields.get("level") == "debug":
         return found and (NOTHING, {})
     name, told = found
+    if name == "declare":
+        vhost, _, queue = told["cluster"].partition("_")
+        told = {**told, "vhost": unquote(vhost), "queue": queue}
     if told.get("queue"):
         group = told["queue"] if told["vhost"] == "/" else f"{told['vhost']}/{told['queue']}"
         return (NOTHING if name == "others" else name), {**told, "group": group}
@@ -67,6 +76,8 @@ class _Member(Telling):
         self.leader = ""
         self.stood = 0
         """The last term in which it was a candidate."""
+        self.to_stand = cluster.stood.get(name, [])[::-1]
+        """When others will vote for it, and in which terms; the next one last."""
 
     def read(self, lines: Sequence[Found]) -> None:
         first = next((one for one in lines if "term" in one.told), lines[0])
@@ -86,13 +97,17 @@ class _Member(Telling):
 
     def stand_until(self, term: int | None) -> None:
         """The node was a candidate, as others voted for it, before it wrote the line; term: that of the line."""
-        for when, stood in self.cluster.stood.get(self.name, ()):
-            if stood > self.stood and (term is None or stood <= term):
+        while self.to_stand and (term is None or self.to_stand[-1][1] <= term):
+            when, stood = self.to_stand.pop()
+            if stood > self.stood:
                 self.stand(stood, when)
 
     def stand(self, term: int, when: float) -> None:
-        """The node begins a new term, after others in which nobody has voted for it."""
-        while self.term < term:
+        """The node begins a new term. It has heard of the terms before, or nobody has voted for it in them."""
+        if self.term < term - 1:
+            self.hear(term - 1)
+            self.steps[-1].time = when
+        if self.term < term:
             self.begin("early_timeout", message=None).time = when
             self.term += 1
             self.then(role="CANDIDATE", term=self.term)
@@ -102,7 +117,9 @@ class _Member(Telling):
     def hear(self, term: int, sender: str | None = None) -> None:
         """The node follows in a later term, of which anybody may have told it."""
         others = [name for name in self.cluster.names if name != self.name]
-        self.begin("on_answer", sender or others[0], {"kind": "APP_RESP", "term": term}, unlogged=True)
+        self.begin(
+            "on_answer", sender or next(iter(others), self.name), {"kind": "APP_RESP", "term": term}, unlogged=True
+        )
         self.then(term=term, role="FOLLOWER", leader=None)
         self.term = term
 
@@ -116,6 +133,9 @@ class _Member(Telling):
 
     def on_stop(self, told: Told) -> None:
         self.end("was stopped")
+
+    def on_delete(self, told: Told) -> None:
+        self.end("was deleted")
 
     def on_vote(self, told: Told) -> None:
         term, old, candidate = int(told["term"]), int(told["old"]), told["sender"]
@@ -148,6 +168,7 @@ class _Member(Telling):
             self.begin("on_answer", voter, {"kind": "VOTE_RESP", "term": term}, unlogged=not is_told)
         if not votes:
             self.go_on()
+        self.steps[-max(len(votes), 1)].given["voters"] = self.cluster.voters(self.name, term)
         self.then(role="LEADER", term=term)
         self.win(term)
 
@@ -211,17 +232,25 @@ class _Member(Telling):
 class _Cluster:
     """What the lines of all nodes tell together."""
 
-    def __init__(self, members: Members) -> None:
+    def __init__(self, members: Members, size: int) -> None:
         self.found, self.missing = members.found, members.missing
         self.names = (*members.found, *members.missing)
         self.won: dict[tuple[str, int], float] = {}
         self.votes: dict[tuple[str, int], dict[str, float]] = {}
         self.stood: dict[str, list[tuple[float, int]]] = {}
+        self.winners: dict[int, set[str]] = {}
+        self.gone: dict[tuple[str, int], str] = {}
+        """For each election that was won, the leader that the winner had lost just before: it has hardly voted."""
+        self.size = size
         for name, lines in members.found.items():
+            leader = before = ""
             for one in lines:
                 term = int(one.told.get("term") or 0)
                 if one.name == "win":
                     self.won[name, term] = one.line.time
+                    self.winners.setdefault(term, set()).add(name)
+                    self.gone[name, term] = leader if before == "lost" else ""
+                leader, before = (one.told["sender"] if one.name == "leader" else leader), one.name
                 if one.name == "vote":
                     self.votes.setdefault((one.told["sender"], term), {})[name] = one.line.time
         for (name, term), when in self.votes.items():
@@ -230,6 +259,13 @@ class _Cluster:
             stood.sort(key=lambda one: one[1])
         self.begins = {name: self._first_term(lines) for name, lines in members.found.items()}
         """The term of each node when its log begins."""
+        self.ends = {
+            name: inf
+            if any(one.name == "stop" for one in lines[-1:])
+            else max(int(one.told.get("term") or 0) for one in lines)
+            for name, lines in members.found.items()
+        }
+        """The last term that the log of each node tells: it may have been killed afterwards."""
         self.killed = {name: list(_killed(lines)) for name, lines in members.found.items()}
         """Between which terms a node was killed. It saves its log every 2 s: the last lines may be missing."""
 
@@ -244,19 +280,25 @@ class _Cluster:
 
     def votes_for(self, name: str, term: int) -> list[tuple[str, bool]]:
         """Who has voted for a node that has won, and whether a line tells so: a majority, less the node itself."""
-        needed = len(self.names) // 2
+        needed = self.voters(name, term) // 2
         told = [(voter, True) for voter in self.votes.get((name, term), ())]
+        gone = self.gone.get((name, term))
         silent = [(voter, False) for voter in self.names if voter != name and self._may_have_lost(voter, term, name)]
+        silent = [one for one in silent if one[0] != gone or gone in self.missing]
         others = [(voter, True) for voter in self.names if voter != name]
         votes: dict[str, bool] = {}
         for voter, is_told in (*told, *silent, *others):
             votes.setdefault(voter, is_told)
         return list(votes.items())[:needed]
 
+    def voters(self, name: str, term: int) -> int:
+        """How many members a queue had in a term: it may begin on one node, and grow."""
+        return min(self.size or len(self.names), len(self.names)) if term == 1 else len(self.names)
+
     def is_named_late(self, name: str, told: Told) -> bool:
         """Whether a node names the leader from before its log begins, with the term that another one has won since."""
         leader, term = told["sender"], int(told["term"])
-        has_won = {other for other, won in self.won if won == term}
+        has_won = self.winners.get(term, set())
         return self.begins[name] > 0 and bool(has_won) and leader not in has_won
 
     def tells_of_win(self, name: str, term: int) -> bool:
@@ -265,8 +307,8 @@ class _Cluster:
 
     def _may_have_lost(self, name: str, term: int, leader: str) -> bool:
         """Whether a node's log may lack what it did in a term for a leader; not if it or another one stood as well."""
-        has_stood = name != leader and any(stood == term for _, stood in self.stood.get(name, ()))
-        if has_stood or any(won == term and other != leader for other, won in self.won):
+        has_stood = name != leader and (name, term) in self.votes
+        if has_stood or self.winners.get(term, set()) - {leader}:
             return False
         return self.may_lack(name, term)
 
@@ -274,16 +316,26 @@ class _Cluster:
         """Whether no log tells what a node did in a term, or not all of it."""
         if name in self.missing or term <= self.begins[name]:
             return True
-        return any(before <= term <= after for before, after in self.killed[name])
+        place = bisect_right(self.killed[name], (term, inf))
+        return term > self.ends[name] or (place > 0 and term <= self.killed[name][place - 1][1])
 
 
 def _killed(lines: Sequence[Found]) -> Iterator[tuple[int, float]]:
     """The last term that a node told before it was killed, and the first one afterwards."""
-    for k, (last, one) in enumerate(pairwise(lines), start=1):
-        if one.name == "start" and last.name != "stop":
-            before = [int(told.told["term"]) for told in lines[:k] if "term" in told.told]
-            after = (int(told.told.get("old") or told.told["term"]) for told in lines[k:] if "term" in told.told)
-            yield max(before, default=0), next(after, inf)
+    term, last, kills = 0, "stop", 0
+    for one in lines:
+        kills += one.name == "start" and last != "stop"
+        last = one.name
+        if "term" in one.told:
+            yield from [(term, int(one.told.get("old") or one.told["term"]))] if kills else []
+            term, kills = max(term, int(one.told["term"])), 0
+    yield from [(term, inf)] if kills else []
+
+
+def _of_queues(files: ByFile) -> ByFile:
+    """Without the lines about the creation of what no other line calls a queue."""
+    queues = {None} | {one.told.get("group") for lines in files.values() for one in lines if one.name != "declare"}
+    return {file: [one for one in lines if one.told.get("group") in queues] for file, lines in files.items()}
 
 
 def _others(lines: Sequence[Found]) -> Iterator[str]:
@@ -293,16 +345,23 @@ def _others(lines: Sequence[Found]) -> Iterator[str]:
 
 def _read(told: Members) -> Logs:
     members = named(told, _others)
-    cluster = _Cluster(members)
-    made = read_each(members, lambda name: _Member(name, cluster))
-    return logs_of(made, members.missing, {**RAFT, "prevote": False})
+    size = next((int(one["size"]) for one in members.told if "size" in one), 0)
+    own = {name: [one for one in lines if one.name not in ("node", "declare")] for name, lines in members.found.items()}
+    steps = replace(members, found={name: lines for name, lines in own.items() if lines})
+    empty = [name for name in own if name not in steps.found]
+    cluster = _Cluster(replace(steps, missing=(*members.missing, *empty)), size)
+    made = read_each(steps, lambda name: _Member(name, cluster))
+    logs = logs_of(made, cluster.missing, {**RAFT, "prevote": False}, evidence(members))
+    return replace(logs, missing=members.missing)
 
 
 FORMAT = Format(
     "RabbitMQ",
-    ("in vhost '", " node  ", "SIGTERM received", "is asked to stop"),
+    ("in vhost '", " node  ", "SIGTERM received", "is asked to stop", "rabbit on node", "started cluster"),
     _find,
     lambda line: bool(LOOKS.search(line.message)),
     _read,
     members=("me", "sender"),
+    model="raft",
+    prepare=_of_queues,
 )

@@ -5,66 +5,47 @@ Sentinels are told apart by their ids. Requests for votes leave no line, nor do 
 
 from __future__ import annotations
 
-import re
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterator, Sequence
 from dataclasses import replace
+from itertools import pairwise
 from typing import Any
 
 from conclave.language.network import Order
 from conclave.language.params import UNLIMITED
 from conclave.runs.words import listed
-from conclave.systems.logs.event import PERHAPS_AGAIN, RESTARTED, Event, Line, Logs, What
-from conclave.systems.logs.format import NOTHING, Format, Found, Members, Told, matching
-from conclave.systems.logs.naming import named
+from conclave.systems.logs.event import PERHAPS_AGAIN, RESTARTED, Event, Logs, What
+from conclave.systems.logs.format import Format, Found, Members, Told, matching
+from conclave.systems.logs.formats.sentinel_acts import evidence
+from conclave.systems.logs.formats.sentinel_lines import PATTERNS, UNDER_WAY, looks, prepare
+from conclave.systems.logs.naming import named, renamed
 from conclave.systems.logs.telling import Telling, logs_of, read_each
 
-ID = r"[0-9a-f]{40}"
-SERVER = r"\S+ (?P<host>\S+) (?P<port>\d+)"
-PATTERNS = {
-    name: re.compile(pattern)
-    for name, pattern in {
-        "start": rf"Sentinel ID is (?P<me>{ID})",
-        "monitor": rf"\+monitor master {SERVER} quorum (?P<quorum>\d+)",
-        "sentinel": rf"\+sentinel sentinel (?P<sender>{ID})",
-        "down": rf"\+sdown master {SERVER}",
-        "up": rf"-sdown master {SERVER}",
-        "epoch": r"\+new-epoch (?P<epoch>\d+)",
-        "manual": r"Executing user requested FAILOVER",
-        "stand": rf"\+try-failover master {SERVER}",
-        "vote": rf"\+vote-for-leader (?P<leader>{ID}) (?P<epoch>\d+)",
-        "answer": rf"(?P<sender>{ID}) voted for (?P<leader>{ID}) (?P<epoch>\d+)",
-        "win": rf"\+elected-leader master {SERVER}",
-        "abort": rf"-failover-abort-not-elected master {SERVER}",
-        "no_replica": rf"-failover-abort-no-good-slave master {SERVER}",
-        "promote": rf"\+promoted-slave slave {SERVER}",
-        "update": rf"\+config-update-from sentinel (?P<sender>{ID})",
-        "switch": r"\+switch-master \S+ \S+ \d+ (?P<host>\S+) (?P<port>\d+)",
-        NOTHING: r"[+-](?:odown|slave|sdown|reboot|tilt|failover-|selected-slave|convert|fix|role|sentinel|dup|monitor"
-        r"|set|reset|script|redirect|pubsub|cmd|link|auth)|Next failover delay",
-    }.items()
-}
-IN_FAILOVER = ("start", "stand", "win", "abort", "promote", "no_replica", "update")
+IN_FAILOVER = ("start", "stand", "update", *UNDER_WAY)
 """Lines that tell how far a sentinel has come with a failover."""
 
 PROMOTED = ("promote", "switch")
 """Lines that name a new primary; all others name the one that there is."""
 
-LOOKS = re.compile(
-    r"(?:^|[#*] )[+-](?:new-epoch|vote-for|elected|try-failover|promoted|switch-master|config-update)|voted for"
-)
-
 
 class _Member(Telling):
-    """Makes steps of the lines of one sentinel."""
+    """Makes steps of the lines of one sentinel. Its term is the epoch of its last failover."""
 
-    def __init__(self, name: str, names: Sequence[str], servers: Mapping[tuple[str, str], int]) -> None:
+    def __init__(self, name: str, cluster: _Cluster) -> None:
         super().__init__(name)
-        self.names, self.servers = names, servers
-        self.epoch = 0
-        self.is_down = False
-        self.why = ""
+        self.cluster = cluster
+        self.epoch: int | None = None
+        self.is_manual = False
+        self.granted: set[str] = set()
+        """Whose votes it has in the epoch in which it stands."""
+        self.has_other_votes = False
+        """Whether it has votes that the model cannot count: of a later epoch, or from before the logs."""
 
     def read(self, lines: Sequence[Found]) -> None:
+        self.won_at_once = {
+            one.line
+            for one, *later in (lines[k : k + 4] for k in range(len(lines)))
+            if one.name == "stand" and "win" in (names := [line.name for line in later]) and "answer" not in names
+        }
         if lines[0].name != "start":
             self.join(lines)
         super().read(lines)
@@ -76,88 +57,104 @@ class _Member(Telling):
         given["is_down"] = next((one.name for one in lines if one.name in ("down", "up", *IN_FAILOVER)), "up") != "down"
         server = next((one for one in lines if one.told.get("host")), None)
         if server is not None and server.name not in PROMOTED:
-            given["primary"] = self.server(server.told)
-        place, told = next(((k, one) for k, one in enumerate(lines) if one.told.get("epoch")), (0, None))
-        if told is not None:
-            is_new = told.name == "epoch" or lines[place - 1].name == "stand"
-            self.epoch = int(told.told["epoch"])
-            given["epoch"] = given["failover_epoch"] = self.epoch - is_new
-        match next((one.name for one in lines if one.name in IN_FAILOVER), ""):
-            case "win" | "abort" as name:
-                given.update(phase="CANDIDATE", votes=list(self.names) if name == "win" else [self.name])
-            case "promote" | "no_replica":
-                given["phase"] = "ELECTED"
+            given["primary"] = self.cluster.server(server.told)
+        first = next((one for one in lines if one.told.get("epoch")), None)
+        place, step = next(((k, one.name) for k, one in enumerate(lines) if one.name in IN_FAILOVER), (0, ""))
+        if first is not None:
+            self.term = int(first.told["epoch"]) - (first.name == "epoch")
+            given["epoch"] = given["failover_epoch"] = max(self.term, 0)
+        if step in UNDER_WAY:
+            given.update(phase="CANDIDATE" if step in ("win", "abort") else "ELECTED", votes=[self.name])
+            given["failover_epoch"] = max(self.term, 1)
+            self.has_other_votes = True
+            if all(one.name != "epoch" for one in lines[:place]) and first not in lines[:place]:
+                self.term = 0  # no line tells the epoch of this failover
 
     def on_start(self, told: Told) -> None:
         if self.steps:
             self.end(RESTARTED)
             self.begin("crash")
             self.begin("restart")
-            self.tell(What.STARTS, self.epoch, "again")
+            self.tell(What.STARTS, why="again")
         else:
             self.seen()
             self.tell(What.STARTS, why=PERHAPS_AGAIN)
-        self.is_down = False
 
     def on_monitor(self, told: Told) -> None:
-        self.seen()
-        self.steps[-1].given["primary"] = self.server(told)
+        self.seen().given["primary"] = self.cluster.server(told)
+
+    def on_reset(self, told: Told) -> None:
+        """An operator makes the sentinel forget what it has found out, and its failover."""
+        self.seen().given.update(is_down=False, phase="WATCH")
+        self.end("was reset")
+
+    def on_down(self, told: Told) -> None:
+        """What the sentinel sees of the primary: the log does not tell what became of that."""
+        self.seen().given["is_down"] = self.found.name != "up"
+
+    on_up = on_odown = on_down
 
     def on_sentinel(self, told: Told) -> None:
         """Others are known from the names of the logs."""
 
-    def server(self, told: Told) -> int:
-        """The number of a server."""
-        return self.servers[told["host"], told["port"]]
-
-    def on_down(self, told: Told) -> None:
-        self.watch(True)
-
-    def on_up(self, told: Told) -> None:
-        self.watch(False)
-
-    def watch(self, is_down: bool) -> None:
-        """What the sentinel sees of the primary: the log does not tell what became of that."""
-        self.is_down = is_down
-        self.seen().given["is_down"] = is_down
+    on_away = on_manual = on_sentinel
 
     def on_epoch(self, told: Told) -> None:
         """Its own election, that of another one, or news: the next lines tell."""
         self.epoch = int(told["epoch"])
-        if self.following in ("stand", "vote"):
-            return
-        self.begin("hear_epoch")
-        self.after(epoch=self.epoch)
-
-    def on_manual(self, told: Told) -> None:
-        self.why = "an operator asked for it"
+        if self.following == "stand":
+            self.seen().given["epoch"] = max(self.epoch - 1, 0)
+        elif told.get("is_shared") or self.cluster.may_have_begun(self.epoch):
+            self.seen().given["epoch"] = self.epoch
+        else:
+            self.begin("hear_epoch")
+            self.after(epoch=self.epoch)
 
     def on_stand(self, told: Told) -> None:
-        self.begin("manual_failover" if self.why else "rival", message=None)
-        self.after(epoch=self.epoch)
-        self.tell(What.SEEKS, self.epoch, self.why or "the primary is down")
+        """It acts on what others answered a while ago; ``rules.py`` checks that enough of them can have said so."""
+        is_manual = told["is_manual"]
+        self.is_manual = self.found.line in self.won_at_once if is_manual is None else is_manual
+        event = self.begin("manual_failover" if self.is_manual else "rival", message=None)
+        event.given.update({} if self.is_manual else {"is_down": True}, primary=self.cluster.server(told))
+        if self.cluster.may_see_down - {self.name}:
+            event.under = {"quorum": 1}
+        if self.epoch is not None:
+            event.given["epoch"] = max(self.epoch - 1, 0)
+            self.after(epoch=self.epoch)
+        self.term, self.granted, self.has_other_votes = self.epoch or self.term + 1, set(), self.epoch is None
+        self.tell(What.SEEKS, self.term, "an operator asked for it" if self.is_manual else "the primary is down")
 
     def on_vote(self, told: Told) -> None:
         epoch, leader = int(told["epoch"]), told["leader"]
+        if told.get("is_shared"):
+            return
         if leader == self.name:
-            self.go_on()
+            self.seen().given.update({} if self.epoch else {"epoch": epoch, "voted_in": epoch, "voted_for": leader})
         else:
             event = self.begin("on_ask", leader, {"kind": "ASK", "epoch": epoch}, unlogged=True)
             event.sent = {"kind": "VOTE", "candidate": leader}
-        self.after(voted_for=leader, epoch=epoch)
+            event.given["epoch"] = self.epoch or epoch
+        self.after(voted_for=leader, voted_in=epoch)
 
     def on_answer(self, told: Told) -> None:
-        message = {"kind": "VOTE", "epoch": int(told["epoch"]), "candidate": told["leader"]}
-        self.begin("on_vote", told["sender"], message, unlogged=told["leader"] != self.name)
+        epoch, sender, is_mine = int(told["epoch"]), told["sender"], told["leader"] == self.name
+        is_told = is_mine and not told.get("is_shared") and self.cluster.tells_vote(sender, epoch)
+        message = {"kind": "VOTE", "epoch": epoch, "candidate": told["leader"]}
+        self.begin("on_vote", sender, message, unlogged=not is_told)
+        if is_mine:
+            self.granted.add(sender)
+            self.has_other_votes |= epoch != self.term
 
     def on_win(self, told: Told) -> None:
-        if self.why:
-            self.go_on()
+        if self.is_manual:
+            self.seen()
         else:
-            self.begin("win", message=None)
-        self.leads, self.why = True, ""
+            event = self.begin("win", message=None)
+            if self.has_other_votes or 2 * len(self.granted) + 2 > self.cluster.places > 1:
+                event.given["votes"] = self.cluster.names  # one that was replaced does not count
+        self.leads, self.is_manual = True, False
         self.after(phase="ELECTED")
-        self.tell(What.LEADS, self.epoch)
+        self.tell(What.LEADS, self.term)
 
     def on_abort(self, told: Told) -> None:
         self.begin("abort", message=None)
@@ -167,56 +164,122 @@ class _Member(Telling):
         self.end("found no replica")
 
     def on_promote(self, told: Told) -> None:
-        self.begin("promote", message=None)
-        self.after(primary=self.server(told))
+        server = self.cluster.server(told)
+        event = self.begin("promote", message=None)
+        if self.has_other_votes:
+            event.given["primary"] = (server + 1) % self.cluster.size
+        self.after(primary=server)
         self.end("done")
 
     def on_update(self, told: Told) -> None:
-        self.begin("hello")
+        """The next line tells the new primary."""
         self.end("heard of another one")
+        self.has_news = True
+
+    has_news = False
 
     def on_switch(self, told: Told) -> None:
-        """The winner has said so before."""
-        self.go_on()
-        self.then(primary=self.server(told))
-
-    def end(self, why: str) -> None:
-        """The failover is over."""
-        if self.leads:
-            self.tell(What.ENDS, self.epoch, why)
-        self.leads = False
-
-
-def _others(lines: Sequence[Found], ids: Sequence[str]) -> Iterator[str]:
-    """The sentinels that some lines tell apart from their own, which votes for itself right after it has stood."""
-    before = ""
-    for one in lines:
-        if one.told.get("sender"):
-            yield one.told["sender"]
-        elif one.name == "vote":
-            leader = one.told["leader"]
-            yield from (name for name in ids if (name == leader) != (before == "stand"))
-        before = one.name
+        """The winner has said so before. A sentinel that is told of a failover from before the logs just believes."""
+        server = self.cluster.server(told)
+        if self.has_news and self.cluster.tells_promotion(server, self.found.line.time):
+            self.begin("hello", given={"version": 0})
+        elif self.has_news or len(self.steps) < 3:
+            self.seen().given.update(primary=server, phase="WATCH")
+        else:
+            self.seen()
+        self.after(primary=server)
+        self.seen().given["is_down"] = False
+        self.has_news = False
 
 
-def _read(spoken: Members) -> Logs:
-    members = named(spoken, lambda lines: _others(lines, spoken.missing))
-    told = members.told
-    known = {name for one in told for name in one.values()}
-    nameless = [
+class _Cluster:
+    """What the lines of all sentinels tell together."""
+
+    def __init__(self, members: Members) -> None:
+        self.names = [*members.found, *members.missing]
+        lines = [one for found in members.found.values() for one in found]
+        of_servers = sorted((one for one in lines if one.told.get("host")), key=lambda one: one.name in PROMOTED)
+        places = dict.fromkeys((one.told["host"], one.told["port"]) for one in of_servers)
+        self.servers = {place: number for number, place in enumerate(places)}
+        """The first server is the primary at first."""
+        self.size = max(len(self.servers), 2)
+        self.is_whole = not members.missing and all(found[0].name == "start" for found in members.found.values())
+        self.epochs = {
+            name: [int(one.told["epoch"]) for one in found if one.name == "epoch"]
+            for name, found in members.found.items()
+        }
+        self.begun = {
+            int(one.told["epoch"])
+            for found in members.found.values()
+            for one, following in pairwise(found)
+            if one.name == "epoch" and following.name == "stand"
+        }
+        self.first_begun = min(self.begun, default=None)
+        self.promoted: dict[int, float] = {}
+        for one in sorted(lines, key=lambda one: one.line.time):
+            if one.name == "promote":
+                self.promoted.setdefault(self.server(one.told), one.line.time)
+        self.may_see_down = {*members.missing} | {
+            name
+            for name, found in members.found.items()
+            if found[0].name != "start" or any(one.name == "down" for one in found)
+        }
+        self.places = len({one.told["place"] for one in lines if one.told.get("place")})
+        self.places = self.places if self.places < len(self.names) - 1 and self.is_whole else 0
+        """How many addresses the sentinels have, if that is fewer than their ids."""
+
+    def server(self, told: Told) -> int:
+        """The number of a server."""
+        return self.servers[told["host"], told["port"]]
+
+    def may_have_begun(self, epoch: int) -> bool:
+        """Whether a sentinel has begun an epoch, or can have done so without a line in these logs."""
+        return epoch in self.begun or not self.is_whole or self.first_begun is None or epoch < self.first_begun
+
+    def tells_vote(self, name: str, epoch: int) -> bool:
+        """Whether the log of a sentinel begins before an epoch."""
+        return bool(self.epochs.get(name)) and self.epochs[name][0] <= epoch
+
+    def tells_promotion(self, server: int, time: float) -> bool:
+        """Whether a line has to tell that a server was promoted."""
+        return self.promoted.get(server, time) < time or (self.is_whole and self.first_begun == 1)
+
+
+def _others(lines: Sequence[Found]) -> Iterator[str]:
+    """The sentinels that some lines tell apart from their own."""
+    return (name for one in lines for key in ("sender", "target", "leader") if (name := one.told.get(key)))
+
+
+def _by_votes(members: Members) -> Members:
+    """Logs that could be those of the same sentinels are given to them in any order, if they have the same votes."""
+    nameless = _nameless(members)
+    voters = [name for name in members.missing if name not in members.down]
+    votes = {
+        frozenset((one.told["leader"], one.told["epoch"]) for one in members.found[name] if one.name == "vote")
+        for name in nameless
+    }
+    spoken = {other for name in nameless for other in _others(members.found[name])}
+    if len(votes) == 1 and len(voters) == len(nameless) and not spoken & set(voters):
+        return renamed(members, dict(zip(voters, nameless, strict=True)))
+    return members
+
+
+def _nameless(members: Members) -> list[str]:
+    known = {name for one in members.told for name in one.values()}
+    return [
         name
         for name, lines in members.found.items()
         if name not in known and not any("me" in one.told for one in lines)
     ]
-    of_servers = [one for lines in members.found.values() for one in lines if one.told.get("host")]
-    of_servers.sort(key=lambda one: one.name in PROMOTED)  # the first server is the primary at first
-    places = [(one.told["host"], one.told["port"]) for one in of_servers]
-    servers = {place: number for number, place in enumerate(dict.fromkeys(places))}
-    names = [*members.found, *members.missing]
-    made = read_each(members, lambda name: _Member(name, names, servers))
+
+
+def _read(spoken: Members) -> Logs:
+    members = _by_votes(named(spoken, _others))
+    cluster = _Cluster(members)
+    made = read_each(members, lambda name: _Member(name, cluster))
     steps: list[Event] = [event for member in made for event in member.steps]
     parameters: dict[str, Any] = {
-        "servers": max(len(servers), 2),
+        "servers": cluster.size,
         "failures": 0,
         "rivals": UNLIMITED,
         "aborts": UNLIMITED,
@@ -224,23 +287,29 @@ def _read(spoken: Members) -> Logs:
         "order": Order.ANY,
         "losses": UNLIMITED,
     }
-    quorum = next((int(one["quorum"]) for one in told if one.get("quorum")), None)
-    logs = logs_of(made, members.missing, parameters | ({} if quorum is None else {"quorum": quorum}))
-    if nameless and members.missing:
+    if quorums := [max(int(one["quorum"]), 1) for one in members.told if one.get("quorum")]:
+        parameters["quorum"] = min(quorums)
+    logs = replace(logs_of(made, members.missing, parameters, evidence(members)), term="epoch", needs_order=True)
+    elected = [one.term for one in logs.facts if one.what is What.LEADS and one.term]
+    if parameters["manual_failovers"] and len(set(elected)) < len(elected):
+        logs = replace(
+            logs, notes=("two sentinels act in one epoch: a failover that an operator asks for takes no votes",)
+        )
+    nameless = _nameless(members)
+    if nameless and set(members.missing) - set(members.down):
         whose = f"whose log{'s' if len(nameless) > 1 else ''} {listed(nameless)} {'are' if len(nameless) > 1 else 'is'}"
         return replace(logs, hint=f"no line tells {whose}: add the older part, with 'Sentinel ID is'")
     return logs
 
 
-def _looks(line: Line) -> bool:
-    return bool(LOOKS.search(line.message))
-
-
 FORMAT = Format(
     "Redis Sentinel",
-    ("Sentinel ID", " +", " -", "FAILOVER", "voted for", "Next failover"),
+    ("Sentinel ID", " +", " -", "FAILOVER", "voted for"),
     matching(PATTERNS),
-    _looks,
+    looks,
     _read,
-    members=("me", "sender", "leader"),
+    members=("me", "sender", "leader", "target"),
+    addressed=("target",),
+    model="sentinel",
+    prepare=prepare,
 )

@@ -17,13 +17,19 @@ LOOKS = re.compile(r"^\s*\{|[\"']node[\"']\s*:", re.IGNORECASE)
 def _find(line: Line) -> tuple[str, Told] | None:
     if not isinstance(line.fields.get("node"), str | int):
         return None
+    if "@message" in line.fields or {"msg", "level"} <= line.fields.keys():  # the structured log of some program
+        return None
     return "step", {"me": str(line.fields["node"]), "step": line.fields}
 
 
 def _looks(line: Line) -> bool:
     """Whether a line may be meant as a step. An object that has no key of one is other output."""
     if line.fields:
-        return any(key.lower() == "node" for key in line.fields)
+        return (
+            "level" not in line.fields
+            and "@level" not in line.fields
+            and any(key.lower() == "node" for key in line.fields)
+        )
     return bool(LOOKS.search(line.text))
 
 

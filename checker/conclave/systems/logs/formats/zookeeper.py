@@ -8,16 +8,20 @@ from __future__ import annotations
 
 import re
 from collections.abc import Mapping, Sequence
+from dataclasses import replace
 from typing import Any
 
+from conclave.base.errors import UsageError
 from conclave.language.network import Order
 from conclave.language.params import UNLIMITED
+from conclave.runs.words import listed
 from conclave.systems.logs.event import HEARD, PERHAPS_AGAIN, RESTARTED, Event, Line, Logs, What, add
 from conclave.systems.logs.format import NOTHING, Format, Found, Members, Told, matching
+from conclave.systems.logs.formats.zookeeper_acts import evidence, number
 from conclave.systems.logs.telling import Telling
 
 LOGGER = "org.apache.zookeeper.server.quorum.FastLeaderElection"
-_HEX = r"0x(?P<{}>\w+)"
+_HEX = r"0x(?P<{}>[0-9a-f]+)\b"
 _ZXID, _ROUND, _EPOCH = (_HEX.format(name) for name in ("zxid", "round", "epoch"))
 _OWN = r"(?P<own>LOOKING|FOLLOWING|LEADING|OBSERVING)"
 _STATE = _OWN.replace("own", "state")
@@ -30,21 +34,25 @@ PATTERNS = {
         rf"n.leader: ?(?P<leader>-?\d+), n.round: ?{_ROUND}, n.peerEpoch: ?{_EPOCH}, n.zxid: ?{_ZXID}",
         "hear_3_4": rf"Notification: .*?(?P<leader>-?\d+) \(n.leader\), {_ZXID} \(n.zxid\), {_ROUND} \(n.round\), "
         rf"{_STATE} \(n.state\), (?P<sender>\d+) \(n.sid\), {_EPOCH} \(n.peer[eE]poch\),? {_OWN} \(my state\)",
-        "propose": rf"Updating proposal: (?P<leader>\d+) \(newleader\), {_ZXID}",
-        "look": r"New election. My id = +(?P<me>\d+), proposed zxid=0x(?P<zxid>\w+)",
-        "send": rf"Sending Notification: (?P<leader>\d+) \(n.leader\), {_ZXID} \(n.zxid\), {_ROUND} \(n.round\), "
-        rf"\d+ \(recipient\), (?P<me>\d+) \(myid\), {_EPOCH}",
-        "send_3_9": rf"Sending Notification: (?P<leader>\d+) \(n.leader\), {_ZXID} \(n.zxid\), {_EPOCH} "
-        rf"\(n.peerEpoch\), {_ROUND} \(n.round\), \d+ \(recipient\), (?P<me>\d+) \(myid\)",
+        "propose": rf"Updating proposal: (?P<leader>-?\d+) \(newleader\), {_ZXID}",
+        "look": r"New election. My id = +(?P<me>\d+), proposed zxid=0x(?P<zxid>[0-9a-f]+)",
+        "send": rf"Sending Notification: (?P<leader>-?\d+) \(n.leader\), {_ZXID} \(n.zxid\), {_ROUND} \(n.round\), "
+        rf"(?P<target>\d+) \(recipient\), (?P<me>\d+) \(myid\), {_EPOCH}",
+        "send_3_9": rf"Sending Notification: (?P<leader>-?\d+) \(n.leader\), {_ZXID} \(n.zxid\), {_EPOCH} "
+        rf"\(n.peerEpoch\), {_ROUND} \(n.round\), (?P<target>\d+) \(recipient\), (?P<me>\d+) \(myid\)",
         "count": r"Adding vote: from=(?P<sender>\d+), proposed leader=(?P<leader>\d+), "
         rf"proposed zxid={_ZXID}, proposed election epoch={_ROUND}",
-        "leave": r"About to leave FLE instance: leader= ?(?P<leader>\d+), zxid=0x(?P<zxid>\w+), my id= ?(?P<me>\d+), "
+        "leave": rf"About to leave FLE instance: leader= ?(?P<leader>\d+), zxid={_ZXID}, my id= ?(?P<me>\d+), "
         rf"my state= ?{_STATE}",
         "state": rf"(?:^|[\]\-:>|)] +){_STATE}\s*$",
-        "compare": r"\bid: (?P<leader>\d+), proposed id: \d+, zxid: 0x(?P<zxid>\w+), proposed zxid: ",
+        "compare": r"\bid: (?P<leader>\d+), proposed id: -?\d+, zxid: 0x(?P<zxid>[0-9a-f]+), proposed zxid: ",
+        "serve": r"Have quorum of supporters.*processed zxid: 0x(?P<first>[0-9a-f]+)",
+        "no_answer": r"Cannot open (?:secure )?channel to (?P<target>\d+) at election address",
+        "observe": r"I(?: a|')m an observer",
+        "weights": r"QuorumHierarchical|QuorumOracleMaj|Oracle indicates",
         NOTHING: r"Sending new notification|Receive new notification|Notification time ?out"
-        r"|Notification election epoch is smaller|I am a(?: participant|n observer)|LEADER ELECTION TOOK"
-        r"|Ignoring notification|Backward compatibility|peer state:|Connected to leader|FastLeaderElection",
+        r"|Notification election epoch is smaller|I(?: a|')m a participant|LEADER ELECTION TOOK"
+        r"|Ignoring notification|Backward compatibility|peer state:|Connected to leader",
     }.items()
 }
 LOOKS = re.compile(r"Notification:|Adding vote|Updating propos|Sending Notif|leave FLE|New election|proposed leader")
@@ -99,6 +107,8 @@ class _Server(Telling):
         self.tell(What.STARTS, why="again" if self.steps else PERHAPS_AGAIN)
 
     def on_state(self, told: Told) -> None:
+        if told["state"] != "LOOKING" and self.state in ("FOLLOWING", "LEADING") and told["state"] != self.state:
+            self.seen().had["state"] = told["state"]
         self.lead(told["state"])
 
     def lead(self, state: str) -> None:
@@ -154,7 +164,7 @@ class _Server(Telling):
         """A server votes otherwise than before, or says again how it votes."""
         if self.state != "LOOKING":
             return
-        round, epoch = _number(told["round"]), self.cluster.epochs[told["epoch"]]
+        round, epoch = number(told["round"]), self.cluster.epochs[told["epoch"]]
         vote = {"leader": told["leader"], "zxid": self.cluster.zxids[told["zxid"]], "epoch": epoch}
         if self.new is not None:
             self.new.lines.append(self.found.line)
@@ -247,7 +257,7 @@ class _Server(Telling):
                 for one in self.queue:
                     self.answer(one)
                 self.seen().had.update(has)
-                rounds |= {_number(one.told["round"]) for one in self.queue}  # it may have joined a later one
+                rounds |= {number(one.told["round"]) for one in self.queue}  # it may have joined a later one
             self.cluster.led[self.name] |= {(state, told["leader"], round) for round in rounds}
         self.adopted.clear()
         self.queue.clear()
@@ -280,8 +290,10 @@ class _Cluster:
         """What it did after an election, who led, and in which round. Servers note that as they are read."""
         self.first: dict[str, tuple[float, int]] = {}
         """When its log tells of a round first, and of which: it may have said anything before."""
+        self.first_epoch: dict[str, int] = {}
         for name, lines in members.found.items():
             self._note(name, lines)
+        self.rounds = {name: {at for _, at, _ in said} for name, said in self.said.items()}
 
     def _note(self, name: str, lines: Sequence[Found]) -> None:
         said, changes = set(), set()
@@ -289,8 +301,9 @@ class _Cluster:
         for one in lines:
             looks = looks or one.name == "look"
             if one.name == "send" and looks:
-                now = one.told["leader"], _number(one.told["round"])
+                now = one.told["leader"], number(one.told["round"])
                 said.add((*now, one.told["epoch"]))
+                self.first_epoch.setdefault(name, number(one.told["epoch"]))
                 if last[1] != now[1]:
                     self.first.setdefault(name, (one.line.time, now[1]))
                     changes |= {(last[0], now[1]), (now[0], last[1])}
@@ -302,7 +315,7 @@ class _Cluster:
 
     def message(self, note: Told) -> dict[str, Any]:
         """What a notification says."""
-        told: dict[str, Any] = {"leader": note["leader"], "round": _number(note["round"])}
+        told: dict[str, Any] = {"leader": note["leader"], "round": number(note["round"])}
         told["state"] = note.get("state") or "LOOKING"
         if note.get("zxid"):
             told["zxid"] = self.zxids[note["zxid"]]
@@ -320,18 +333,27 @@ class _Cluster:
         That is so of the answers of those who have a leader, and of what is said while something changes: then it may
         be half of the old and half of the new.
         """
-        sender, leader, round = note["sender"], note["leader"], _number(note["round"])
+        sender, leader, round = note["sender"], note["leader"], number(note["round"])
         if sender is None:
             return False
         first = self.first.get(sender, (UNKNOWN, UNKNOWN))
-        if sender in self.missing or time < first[0] or round < first[1]:
+        if sender not in self.first_epoch or time < first[0] or round < first[1]:
             return True
+        epoch = number(note.get("epoch") or "0")
+        if epoch < self.first_epoch[sender] or (
+            0 < epoch == self.first_epoch[sender] and round not in self.rounds[sender]
+        ):
+            return True  # from a process before its log begins: rounds begin anew after a restart
         if (note.get("state") or "LOOKING") != "LOOKING":
             return (note["state"], leader, round) in self.led[sender]
         return (leader, round) in self.changes[sender] and (leader, round, note.get("epoch")) not in self.said[sender]
 
 
 UNKNOWN = 1 << 62
+NO_LOG, NO_LEADER = "8000000000000000", str(-(1 << 63))
+"""What an observer proposes."""
+
+NO_STEPS = ("serve", "no_answer", "observe", "weights")
 
 
 def _id(name: str) -> int:
@@ -339,7 +361,38 @@ def _id(name: str) -> int:
     return int(name) if name.isdigit() else UNKNOWN
 
 
-def _read(members: Members) -> Logs:
+def _observers(members: Members) -> list[str]:
+    """The servers without a vote: they say so, and propose no log when they look for a leader."""
+    return [
+        name
+        for name, lines in members.found.items()
+        if any(
+            one.name == "observe"
+            or one.told.get("zxid") == NO_LOG
+            or "OBSERVING" in (one.told.get("own"), one.name != "hear" and one.told.get("state"))
+            for one in lines
+        )
+        and not any(one.name == "look" and one.told["zxid"] != NO_LOG for one in lines)
+    ]
+
+
+def _read(every: Members) -> Logs:
+    observers = _observers(every)
+    notes = tuple(f"{name} is an observer: it has no vote, and is left out" for name in observers)
+    voting = {
+        name: [one for one in lines if one.told.get("sender") not in observers and one.told.get("zxid") != NO_LOG]
+        for name, lines in every.found.items()
+        if name not in observers
+    }
+    if not voting:
+        raise UsageError(f"{listed(observers)} only observes elections: give the logs of the servers that vote")
+    logs = _steps(
+        replace(every, found={name: [one for one in own if one.name not in NO_STEPS] for name, own in voting.items()})
+    )
+    return replace(logs, notes=notes, evidence=evidence(replace(every, found=voting)), term="round")
+
+
+def _steps(members: Members) -> Logs:
     cluster = _Cluster(members)
     servers = [_Server(name, cluster) for name in members.found]
     for server in servers:
@@ -387,20 +440,32 @@ def _parameters(cluster: _Cluster) -> dict[str, Any]:
 def _ranks(told: Sequence[Told], name: str) -> Mapping[str, int]:
     """Numbers as the logs write them, in order: those that no log speaks of are left out."""
     known = {one[name] for one in told if one.get(name)}
-    numbers = sorted({_number(one) for one in known})
-    return {one: numbers.index(_number(one)) for one in known}
-
-
-def _number(told: str) -> int:
-    number = int(told, 16)
-    return 0 if number >> 63 else number  # -1 tells that there is none yet
+    ranks = {one: rank for rank, one in enumerate(sorted({number(one) for one in known}))}
+    return {one: ranks[number(one)] for one in known}
 
 
 FORMAT = Format(
     "ZooKeeper",
-    ("quorum peer", "otification", "propos", "leave FLE", "LOOKING", "LEADING", "FOLLOWING"),
+    (
+        "quorum peer",
+        "otification",
+        "propos",
+        "leave FLE",
+        "LOOKING",
+        "LEADING",
+        "FOLLOWING",
+        "OBSERVING",
+        "observer",
+        "supporters",
+        "election address",
+        "Hierarchical",
+        "Oracle",
+    ),
     _find,
     lambda line: bool(LOOKS.search(line.message)),
     _read,
-    members=("me", "sender", "leader"),
+    members=("me", "sender", "leader", "target"),
+    addressed=("target",),
+    nobody=("-1", NO_LEADER),
+    model="zookeeper",
 )

@@ -1,0 +1,75 @@
+"""What lines say about elections, in words that all systems share. No model is involved, and nothing is guessed.
+
+``rules.py`` holds these acts against the rules of the protocol; ``elections.py`` lists the elections that failed.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field
+from enum import Enum
+from typing import TYPE_CHECKING
+
+if TYPE_CHECKING:
+    from conclave.systems.logs.event import Line
+
+
+class Does(Enum):
+    """What a member does. A format leaves out what its lines do not say for certain."""
+
+    START = "starts, in `term` if it reads one from stable storage; its last lines may be lost unless `is_whole`"
+    RESET = "starts with empty stable storage, which the system allows"
+    TERM = "is in `term`"
+    STAND = "becomes a candidate; if `is_whole`, each vote that it gets leaves a line"
+    VOTE = "votes for `other`; `own` and `its` tell how fresh both logs are"
+    REFUSE = "does not vote for `other`, and tells `why`"
+    HEAR = "receives a vote of `other`, for `its`"
+    COUNT = "counts the vote of `other`; if that is for `its`, it must have heard that vote"
+    MISS = "gets no vote from `other`, and tells `why`"
+    FAIL = "does not win, or does not even become a candidate, and tells `why`"
+    WIN = "wins, or finds that `other` has; with so many `votes`, if the line tells"
+    LEAD = "begins to lead, which it only does after it has won"
+    YIELD = "does not lead"
+    FOLLOW = "names `other` as the leader"
+    HOLD = "holds the lock at the time of the line; if `is_whole`, it has since its last such line"
+    DROP = "may have lost the lock"
+    DISSENT = "has not seen the primary down, which `other` wants to replace"
+
+
+@dataclass(frozen=True, slots=True)
+class Act:
+    """What one line says.
+
+    is_trial: it is about a pre-vote, which binds nobody. voters: at least so many members vote. needed: at least so
+    many votes elect. Both are 0 if no line tells.
+    """
+
+    does: Does
+    line: Line
+    term: int | None = None
+    other: str | None = None
+    is_trial: bool = False
+    is_whole: bool = False
+    votes: int | None = None
+    voters: int = 0
+    needed: int = 0
+    own: tuple[int, ...] = ()
+    its: tuple[int | str, ...] = ()
+    why: str = ""
+
+
+@dataclass(frozen=True)
+class Evidence:
+    """The acts of each member that has a log, in the order of its lines.
+
+    unsure: names that may stand for the same member as another name does. always: the acts that leave a line each
+    time, so that a log without such a line tells that the member did not act so. voters: all that vote, if known.
+    """
+
+    acts: Mapping[str, Sequence[Act]] = field(default_factory=dict)
+    unsure: frozenset[str] = frozenset()
+    always: frozenset[Does] = frozenset()
+    voters: tuple[str, ...] = ()
+    is_one_cluster: bool = True
+    term: str = "term"
+    """What the system calls a term."""

@@ -1,0 +1,80 @@
+"""What the lines of Consul and Nomad say, for the rules of an election."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+
+from conclave.systems.logs.acts import Act, Does, Evidence
+from conclave.systems.logs.elections import SILENT
+from conclave.systems.logs.format import Found, Members
+
+REFUSALS = {
+    "leader": "it hears from a leader",
+    "term": "its log is newer",
+    "index": "its log is newer",
+    "voter": "the candidate has no vote",
+    "configuration": "the candidate is no member",
+}
+"""Why a server refuses its vote, by a word of its message."""
+
+
+def evidence(members: Members, asks_first: bool) -> Evidence:
+    """The acts of all servers. asks_first: whether they may hold pre-votes."""
+    unsure = frozenset(name for name, lines in members.found.items() if not any("me" in one.told for one in lines))
+    return Evidence({name: list(_acts(lines, asks_first)) for name, lines in members.found.items()}, unsure)
+
+
+def _acts(lines: Sequence[Found], asks_first: bool) -> Iterator[Act]:
+    stood: int | None = None
+    needed = voters = 0
+    unreachable: set[str] = set()
+    for place, one in enumerate(lines):
+        line, told = one.line, one.told
+        term = int(told["term"]) if told.get("term") else None
+        match one.name:
+            case "start":
+                yield Act(Does.RESET if told["index"] == "0" else Does.START, line)
+                yield Act(Does.YIELD, line)
+                stood, voters = None, len(told["voters"].split())
+            case "configure":
+                voters = len(told["voters"].split())
+            case "follow":
+                yield Act(Does.YIELD, line)
+                stood = None
+            case "stand" if term is not None:
+                yield Act(Does.TERM, line, term - 1)
+                yield Act(Does.YIELD, line)
+                yield Act(Does.STAND, line, term, is_trial=asks_first)
+                stood, needed, unreachable = term, 0, set()
+            case "would_win":
+                needed = int(told["votesNeeded"])
+                yield Act(Does.WIN, line, term, is_trial=True, votes=int(told["tally"]), needed=needed)
+            case "would_lose":
+                votes, needed = int(told["tally"]), int(told["votesNeeded"])
+                yield Act(Does.FAIL, line, votes=votes, voters=max(voters, 2 * needed - 1), why="lost the pre-vote")
+            case "no_answer" if stood is not None:
+                unreachable.add(told["target"])
+                yield Act(Does.MISS, line, other=told["target"], voters=max(voters, len(unreachable) + 1), why=SILENT)
+            case "win":
+                known = len(unreachable | _replicas(lines, place)) + 1
+                yield Act(Does.TERM, line, term or stood)
+                yield Act(Does.WIN, line, term or stood, votes=int(told["tally"]), voters=known, needed=needed)
+                stood = None
+            case "lead":
+                yield Act(Does.LEAD, line)
+            case "has_voted":
+                yield Act(Does.TERM, line, term)
+            case "refuse" | "reject":
+                yield Act(Does.REFUSE, line, None, told["sender"], "pre_vote" in told, why=REFUSALS[told["since"]])
+
+
+def _replicas(lines: Sequence[Found], won: int) -> set[str]:
+    """The voters to which a new leader replicates, before anything changes."""
+    found = set()
+    for place in range(won + 1, len(lines)):
+        one = lines[place]
+        if one.name not in ("lead", "replicate", "no_answer"):
+            break
+        if one.name == "replicate":
+            found.add(one.told["replica"])
+    return found

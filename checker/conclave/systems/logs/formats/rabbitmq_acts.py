@@ -1,0 +1,64 @@
+"""What the lines of RabbitMQ say, for the rules of an election."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+
+from conclave.systems.logs.acts import Act, Does, Evidence
+from conclave.systems.logs.format import Found, Members
+
+
+def evidence(members: Members) -> Evidence:
+    """The acts of all nodes. Only if each node of the cluster has a log do missing votes prove anything."""
+    lines = [one for found in members.found.values() for one in found]
+    unsure = frozenset(name for name, own in members.found.items() if not any("me" in one.told for one in own))
+    sizes = {int(one.told["size"]) for one in lines if one.name == "declare"}
+    nodes = {one.told["node"] for one in lines if one.name == "node"}
+    ours = {*members.found, *members.ids.values()}
+    is_known = bool(sizes or nodes) and sizes <= {len(members.found)} and nodes <= ours and not members.missing
+    declared = min((one.line.time for one in lines if one.name == "declare"), default=0) if is_known else 0
+    acts = {name: list(_acts(name, own, declared)) for name, own in members.found.items()}
+    always = frozenset({Does.WIN, *([Does.VOTE] if any(one.name in ("vote", "start") for one in lines) else [])})
+    has_wins = any(one.name in ("win", "start") for one in lines)
+    return Evidence(acts, unsure, always if has_wins else frozenset(), tuple(acts) if is_known else ())
+
+
+def _acts(name: str, lines: Sequence[Found], declared: float) -> Iterator[Act]:
+    """declared: when the queue was created on all these nodes; 0 if that is not known."""
+    leader = ""
+    is_stopped = has_term = is_followed = False
+    for one in lines:
+        line, told, sender = one.line, one.told, one.told.get("sender")
+        term, old = (int(told[key]) if told.get(key) else None for key in ("term", "old"))
+        if old is not None:
+            yield Act(Does.TERM, line, old)
+        if term is not None and one.name != "refuse":
+            yield Act(Does.TERM, line, term)
+            has_term = True
+        match one.name:
+            case "start":
+                is_new = not has_term and line.time < declared
+                yield Act(Does.START, line, 0 if is_new else None, is_whole=is_stopped)
+                leader, is_stopped, is_followed = "", False, True
+            case "stop":
+                is_stopped = True
+            case "delete":
+                yield Act(Does.RESET, line)
+            case "vote":
+                yield Act(Does.VOTE, line, term, sender)
+            case "refuse":
+                why = "it is in a later term" if told["how"] == "to" else "its log is newer"
+                yield Act(Does.REFUSE, line, term, sender, why=why)
+            case "give_up":
+                yield Act(Does.STAND, line, old)
+                yield Act(Does.FAIL, line, why="heard of a later term")
+            case "lost":
+                yield Act(Does.FAIL, line, why="lost its leader")
+            case "win":
+                yield Act(Does.VOTE, line, term, name)
+                yield Act(Does.WIN, line, term)
+                leader, is_followed = name, True
+            case "leader":  # a node may pair the leader before with the new term
+                if is_followed and sender not in (leader, name):
+                    yield Act(Does.FOLLOW, line, term, sender)
+                leader, is_followed = told["sender"], True

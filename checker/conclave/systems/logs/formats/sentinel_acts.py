@@ -1,0 +1,79 @@
+"""What the lines of Redis Sentinel say, for the rules of an election.
+
+A candidate asks for votes in the latest epoch that it knows of, which may be later than the one in which it stood.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+
+from conclave.systems.logs.acts import Act, Does, Evidence
+from conclave.systems.logs.event import Line
+from conclave.systems.logs.format import Found, Members
+
+
+def evidence(members: Members) -> Evidence:
+    """The acts of all sentinels."""
+    found = members.found
+    unsure = frozenset(name for name, lines in found.items() if not any("me" in one.told for one in lines))
+    counts = any(one.name in ("answer", "start", "sentinel") for lines in found.values() for one in lines)
+    met = {name: {one.told["sender"] for one in lines if one.name == "sentinel"} for name, lines in found.items()}
+    is_known = all(lines[0].name == "start" and met[name] == set(found) - {name} for name, lines in found.items())
+    acts = {name: list(_acts(name, lines, counts)) for name, lines in found.items()}
+    always = frozenset({Does.VOTE} if any(one.name == "vote" for lines in found.values() for one in lines) else ())
+    return Evidence(acts, unsure, always, tuple(found) if is_known and not members.missing else (), term="epoch")
+
+
+def _acts(name: str, lines: Sequence[Found], counts: bool) -> Iterator[Act]:
+    epoch: int | None = None
+    stood: int | None = None
+    quorum, is_manual = 0, False
+    places: set[str] = set()
+    """Where it knows other sentinels to be: one that is replaced keeps its address."""
+    up_since: Line | None = None
+    before = ""
+    for one in lines:
+        line, told = one.line, one.told
+        quorum = int(told.get("quorum") or quorum)
+        places |= {told["place"]} if told.get("place") else set()
+        match one.name:
+            case "start":
+                yield Act(Does.START, line)
+                epoch, stood, places, up_since = None, None, set(), None
+            case "reset":
+                places, up_since = set(), None
+            case "monitor" | "switch":
+                up_since = line
+                if one.name == "switch":
+                    yield Act(Does.FOLLOW, line, epoch)
+            case "down" | "up" | "odown":
+                up_since = None
+            case "epoch":
+                epoch = int(told["epoch"])
+                yield Act(Does.TERM, line, epoch - 1)  # at most
+                yield Act(Does.TERM, line, epoch)
+            case "stand":
+                stood, is_manual = (epoch if before == "epoch" else None), told["is_manual"] is not False
+                needed = 0 if is_manual else quorum
+                yield Act(Does.STAND, line, stood, is_whole=counts and not is_manual, needed=needed)
+            case "vote" if told.get("is_shared"):
+                yield Act(Does.VOTE, line, int(told["epoch"]))
+            case "vote":
+                term = int(told["epoch"])
+                yield Act(Does.TERM, line, term)
+                yield Act(Does.VOTE, line, term, told["leader"])
+                if up_since is not None and told["leader"] != name:
+                    yield Act(Does.DISSENT, up_since, term, told["leader"])
+            case "answer" if told["leader"] == name:
+                yield Act(Does.COUNT, line, None if told.get("is_shared") else int(told["epoch"]), told["sender"])
+            case "answer" if int(told["epoch"]) == epoch:
+                yield Act(Does.MISS, line, epoch, told["sender"], why=f"voted for {told['leader']}")
+            case "win":  # an operator's failover takes no votes
+                is_plain = stood is not None and stood == epoch and not is_manual
+                yield Act(Does.WIN, line, stood if is_plain else None, voters=len(places) + 1, needed=quorum)
+                stood = None
+            case "abort":
+                yield Act(Does.FAIL, line, voters=len(places) + 1, needed=quorum, why="was not elected in time")
+            case "no_replica":
+                yield Act(Does.FAIL, line, why="was elected, and found no replica to promote")
+        before = one.name
