@@ -39,7 +39,9 @@ SUMMARY = ("uniqueness", "agreement", "termination")
 @cache
 def configurations() -> dict[str, dict[str, Configuration]]:
     """By model and fault, the configuration that shows it best: the fewest other parameters, then three nodes."""
-    found: dict[str, dict[str, Configuration]] = {name: {} for name in shipped() if name != "raft-timeouts"}
+    found: dict[str, dict[str, Configuration]] = {
+        name: {} for name in shipped() if name not in ("raft-timeouts", "locking-lease")
+    }
     for suite in map(read_suite, suite_files()):
         for one in suite.configurations if suite.model in found else ():
             given = one.parameters.keys() & (ALL_FAULTS | own_faults(one.model))

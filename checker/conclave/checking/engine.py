@@ -99,6 +99,7 @@ def ask(request: Request, name: str = EXPLORER) -> Run:
 
 def answer_of(request: Request, name: str) -> Run:
     """What an engine says, once the sizes that the author has left open suffice."""
+    _ = request.chosen  # a model that is refined brings its sizes along
     if not (request.finds_sizes and open_sizes(request.model)):
         return engines()[name].answer(request)
     from conclave.checking.sizing import with_found_sizes

@@ -21,6 +21,7 @@ from conclave.base.sent_files import here
 from conclave.checking.sibling_modules import FromSource, forget_neighbors, neighboring_files, neighbors, package_of
 from conclave.language.election import Election
 from conclave.language.model import Model
+from conclave.language.step_properties import abstractions_of
 
 _read: dict[str, dict[Path, bytes | None]] = {}
 """By module of a model, what stood in its file, which is the first, and in those that it may have imported."""
@@ -142,8 +143,9 @@ def _in_file(path: Path, title: str) -> type[Model]:
             return chosen[0]
         names = ", ".join(model.__name__ for model in found) or "none with a rule"
         raise UsageError(f"{path} defines no model {title}; it defines {names}")
-    if len(found) == 1:
-        return found[0]
+    refined = [one.model for model in found for one in abstractions_of(model).values()]
+    if len(concrete := [model for model in found if model not in refined]) == 1:
+        return concrete[0]
     if not found:
         raise UsageError(f"{path} defines no model: a subclass of conclave.Model with at least one @rule")
     names = " or ".join(f"{path}:{model.__name__}" for model in found)

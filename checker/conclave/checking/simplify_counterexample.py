@@ -40,7 +40,7 @@ def retold(run: Run, explain: Collection[str] | None = None, deadline: Deadline 
     if all(verdict.trace is None for verdict in run.verdicts):
         return run
     chosen = choose(run.model, [verdict.property for verdict in run.verdicts])
-    states = {one.name: one for one in chosen.states}
+    states = {one.name: one for one in chosen.states if not one.is_about_steps}
     temporal = {one.name: (one, resolved(run.model, claim)) for one, claim in chosen.temporal}
 
     def again(verdict: Verdict) -> Verdict:

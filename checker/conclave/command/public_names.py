@@ -55,6 +55,7 @@ from conclave.language.params import UNLIMITED, Param
 from conclave.language.party import Party
 from conclave.language.properties import LeftOut, left_out, temporal
 from conclave.language.rules import fault, initial, invariant, receive, rule, when, within
+from conclave.language.step_properties import refines, step_property
 from conclave.language.timers import Timer
 from conclave.language.witnesses import reachable
 
@@ -122,9 +123,11 @@ __all__ = [
     "reachable",
     "receive",
     "recoverable",
+    "refines",
     "release",
     "rule",
     "step",
+    "step_property",
     "temporal",
     "until",
     "weak_until",

@@ -29,6 +29,7 @@ def clearest(exploration: Exploration, run: Run) -> Run:
     """
     places = {one.name: k for k, one in enumerate(exploration.properties)}
     open_ = [verdict for verdict in run.verdicts if _has_choice(exploration, verdict)]
+    open_ = [verdict for verdict in open_ if not exploration.properties[places[verdict.property]].is_about_steps]
     if not open_:
         return run
     near = _Near(exploration, max(len(verdict.trace or ()) for verdict in open_) + 1)

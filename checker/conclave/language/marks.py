@@ -19,6 +19,8 @@ LEMMA = "__conclave_lemma__"
 MEASURE = "__conclave_measure__"
 TEMPORAL = "__conclave_temporal__"
 REACHABLE = "__conclave_reachable__"
+STEP_PROPERTY = "__conclave_step_property__"
+REFINES = "__conclave_refines__"
 
 MARKED = "__conclave_marked__"
 """Where a class keeps the names of its methods, by what they are marked as."""
@@ -33,6 +35,8 @@ _WORDS = {
     LEMMA: "a lemma",
     MEASURE: "a measure",
     REACHABLE: "a property of reachability",
+    STEP_PROPERTY: "a property of steps",
+    REFINES: "a refinement",
 }
 KINDS = tuple(_WORDS)
 

@@ -104,17 +104,19 @@ class Property:
     """A named predicate over the states of a model: a function of the model that returns a truth value.
 
     is_witness: the author asks for a state in which it is false, so that the verdict is the opposite one.
+    is_about_steps: it says that all steps out of the state are allowed; see ``runs/step_properties.py``.
     """
 
     name: str
     scope: Scope
     function: Callable[[Any], bool]
     is_witness: bool = False
+    is_about_steps: bool = False
 
     @property
     def is_plain(self) -> bool:
         """Whether it is just what its function says of each state; an engine that knows no other kind says unknown."""
-        return not self.is_witness
+        return not self.is_witness and not self.is_about_steps
 
     @property
     def told_by(self) -> Callable[[Any], str] | None:

@@ -21,6 +21,7 @@ from conclave.language.properties import (
 )
 from conclave.language.witnesses import witnesses_of
 from conclave.runs.claims import claims_about_elections, not_applicable, not_claimed, plain
+from conclave.runs.step_properties import step_properties_of
 
 P = TypeVar("P", Property, TemporalProperty)
 
@@ -75,7 +76,7 @@ def state_properties(model: Model) -> list[Property]:
 
 def further_properties(model: Model) -> list[Property]:
     """The properties that engines search for like those of states, but that no single state violates."""
-    return _told_apart(model, witnesses_of(model))
+    return _told_apart(model, [*step_properties_of(model), *witnesses_of(model)])
 
 
 def temporal_properties(model: Model) -> list[TemporalProperty]:

@@ -8,6 +8,7 @@ from conclave.language.properties import Property, Scope, is_asked_beside
 from conclave.runs.interpreter import Interpreter
 from conclave.runs.real_numbers import with_real_numbers
 from conclave.runs.replay import ReplayError
+from conclave.runs.step_properties import EveryStep
 from conclave.runs.trace import Trace
 from conclave.runs.verdict import Judge, Outcome, Verdict
 
@@ -18,6 +19,10 @@ def refuted(judge: Judge, one: Property, trace: Trace) -> Verdict:
     Raises ``ReplayError`` where the property is not asked in the last state, or holds there.
     """
     try:
+        if isinstance(one.function, EveryStep):
+            trace = one.function.counterexample(trace)
+            reason, place = one.function.told(trace, judge.finds_shortest), trace[-1].position if len(trace) else None
+            return judge.says(one, Outcome.VIOLATED, reason, trace=trace, position=place)
         holds = holds_at_end(one, trace)
     except ModelFault as fault:
         return judge.failed(one, fault, trace, "the property cannot be evaluated: ")

@@ -1,0 +1,42 @@
+"""A lease is a lock: an example of refinement.
+
+Clients of a lease rely on a simple picture: a node takes a lock that is free, holds it, and gives it up. ``_Lock`` is
+that picture. ``LockingLease`` claims that ``Lease`` (lease.py), with its messages, timers and crashes, does no more.
+
+The claim needs clocks that drift apart by no more than ``margin``. With more drift, a node takes the lock while another
+one still holds it.
+"""
+
+from __future__ import annotations
+
+from conclave import Model, Param, Range, Set, refines, rule, when
+from conclave.models.lease import Lease
+
+
+class _Lock(Model):
+    """A node takes the lock if nobody holds it."""
+
+    n = Param(2, "nodes")
+    Node = Range(n)
+    holders = Set(Node)
+
+    @rule(i=Node)
+    def acquire(self, i: int) -> None:
+        """A node takes the lock."""
+        when(len(self.holders) == 0)
+        self.holders.add(i)
+
+    @rule(i=Node)
+    def release(self, i: int) -> None:
+        """A node gives the lock up, or loses it."""
+        when(i in self.holders)
+        self.holders.discard(i)
+
+
+class LockingLease(Lease):
+    """A lease, with the claim that it refines a lock."""
+
+    @refines(_Lock)
+    def refines_lock(self) -> dict[str, object]:
+        """The nodes that lead hold the lock: every step takes it while it is free, gives it up, or leaves it alone."""
+        return {"holders": {i for i in self.Node if self.is_leader(i)}}
