@@ -7,6 +7,7 @@ import json
 import os
 import re
 import signal
+import socket
 import subprocess
 import sys
 import time
@@ -18,10 +19,11 @@ from pathlib import Path
 
 import pytest
 
+from conclave.base.cache import cache_directory
 from conclave.base.errors import UsageError
-from conclave.base.machines import demand_same, machines
+from conclave.base.machines import Machines, _demand_answer, demand_same, machines
 from conclave.checking.find_model import find_model
-from conclave.command.common import DIFFERENT
+from conclave.command.common import DIFFERENT, EXPECTED, MISTAKE
 from conclave.command.main import main
 from conclave.search.cluster import ray_crew
 from conclave.search.cluster.ray_crew import RayCrew
@@ -31,10 +33,27 @@ BROKEN = 'name = "too far"\nparameters = { most = 9 }\nexpect = { small = "viola
 
 
 @pytest.fixture(scope="module")
-def cluster() -> Iterator[str]:
+def _on_loopback(tmp_path_factory: pytest.TempPathFactory) -> Iterator[None]:
+    """Ray talks to nobody else, and keeps its token in a home of its own."""
+    home = tmp_path_factory.mktemp("home")
+    # Without this file, its head node asks the metadata services of clouds where it runs, also with statistics off.
+    (home / "ray_bootstrap_config.yaml").write_text("provider: {type: local}")
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setenv("CONCLAVE_CACHE_DIR", str(cache_directory()))
+        patch.setenv("HOME", str(home))
+        patch.setenv("RAY_USAGE_STATS_ENABLED", "0")
+        patch.setenv("RAY_ENABLE_WINDOWS_OR_OSX_CLUSTER", "0")  # on Linux, too: the address of the node is loopback
+        pytest.importorskip("ray", reason="needs Ray: pip install 'conclave[cluster]'")
+        patch.setattr("ray._private.ray_constants.ENABLE_RAY_CLUSTER", False)
+        yield
+
+
+@pytest.fixture(scope="module")
+def cluster(_on_loopback: None) -> Iterator[str]:
     """The address of a cluster; Ray is connected to it, so that nothing else is waited for."""
-    ray = pytest.importorskip("ray", reason="needs Ray: pip install 'conclave[cluster]'")
-    ray.init(
+    import ray
+
+    found = ray.init(
         address="local",
         num_cpus=2,
         include_dashboard=False,
@@ -42,7 +61,7 @@ def cluster() -> Iterator[str]:
         log_to_driver=False,
         logging_level="error",
     )
-    yield "auto"
+    yield found.address_info["gcs_address"]
     ray.shutdown()
     gc.collect()  # here, and not in a process that is forked by a later test
 
@@ -156,14 +175,66 @@ def test_another_conclave_does_no_work() -> None:
         demand_same("another")
 
 
-def test_where_no_cluster_is(monkeypatch: pytest.MonkeyPatch) -> None:
-    ray = pytest.importorskip("ray")
-    monkeypatch.setattr(ray, "is_initialized", lambda: False)
-    with (
-        pytest.raises(UsageError, match=r"there is no Ray cluster at 127\.0\.0\.1:1: start one"),
-        machines("127.0.0.1:1", {}),
-    ):
-        pass
+@pytest.mark.full
+def test_other_jobs_have_taken_processors(
+    cluster: str, capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch
+) -> None:
+    """Also where they take one between the count and the start of the workers."""
+    import ray
+
+    def take_one() -> object:
+        job = ray.remote(num_cpus=1)(type("Job", (), {"begin": lambda _: None})).remote()
+        ray.get(job.begin.remote())
+        time.sleep(1)
+        return job
+
+    asked = ["run", "chang-roberts", "n=3", "--property", "uniqueness", "--cluster", cluster]
+    jobs = [take_one()]
+    assert main(asked) == EXPECTED
+    with monkeypatch.context() as patch:
+        patch.setattr(Machines, "free", 2)
+        patch.setattr(ray_crew, "_PATIENCE", 1.0)
+        assert main(asked) == EXPECTED
+    jobs.append(take_one())
+    capsys.readouterr()
+    assert main([*asked, "--seconds", "6"]) == DIFFERENT
+    out, error = capsys.readouterr()
+    assert "waiting for a worker on the Ray cluster (0 of 2 processors are free); Ctrl-C ends it" in error
+    assert "out of time after" in out and "(0 of 2 processors are free)" in " ".join(out.split())
+    for job in jobs:
+        ray.kill(job)
+
+
+@pytest.mark.full
+@pytest.mark.parametrize("token", [None, "f" * 64])
+def test_a_token_that_is_missing_or_wrong(token: str | None, cluster: str, tmp_path: Path) -> None:
+    if not (Path.home() / ".ray").exists():
+        pytest.skip("this Ray has no tokens")
+    environment = {**os.environ, "HOME": str(tmp_path), **({"RAY_AUTH_TOKEN": token} if token else {})}
+    command = [sys.executable, "-m", "conclave", "run", "chang-roberts", "n=2", "--cluster", cluster]
+    done = subprocess.run(command, env=environment, capture_output=True, text=True, timeout=200)
+    assert done.returncode == MISTAKE
+    assert "Ray wants the token of the cluster" in done.stderr
+    assert "no Ray cluster" not in done.stderr and "disabled" not in done.stderr
+
+
+@pytest.mark.usefixtures("_on_loopback")
+@pytest.mark.parametrize(("family", "host"), [(socket.AF_INET, "127.0.0.1"), (socket.AF_INET6, "[::1]")])
+def test_an_address_is_tried_before_ray_waits_for_it(family: int, host: str, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("ray.is_initialized", lambda: False)
+    with socket.socket(family) as own:
+        try:
+            own.bind((host.strip("[]"), 0))
+        except OSError:
+            pytest.skip("no such loopback here")
+        address = f"{host}:{own.getsockname()[1]}"
+        with (
+            pytest.raises(UsageError, match=f"no Ray cluster at {re.escape(address)}: .*refused"),
+            machines(address, {}),
+        ):
+            pass
+        own.listen()
+        _demand_answer(address)
 
 
 def test_without_ray(monkeypatch: pytest.MonkeyPatch) -> None:

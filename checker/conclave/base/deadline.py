@@ -26,6 +26,10 @@ class Interrupted(GaveUp):
     """Somebody has stopped it."""
 
 
+class NoProcessor(GaveUp):
+    """The time was up before a cluster had a processor free."""
+
+
 _EVER = 1e9
 """Seconds that nobody waits."""
 

@@ -7,12 +7,15 @@ from __future__ import annotations
 
 import hashlib
 import logging
+import math
 import os
 import pickle
 import re
 import signal
 import socket
-from collections.abc import Callable, Iterator, Mapping
+import sys
+import time
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from concurrent.futures import Future
 from concurrent.futures.process import BrokenProcessPool
 from contextlib import contextmanager, suppress
@@ -21,11 +24,18 @@ from importlib import import_module
 from pathlib import Path
 from typing import Any
 
+from conclave.base.deadline import Deadline, NoProcessor
 from conclave.base.errors import UsageError
 from conclave.base.sent_files import PACKAGE, SentFiles
 
 _SHARE = 0.8
 """The part of a machine's memory that searches take."""
+_LOOK = 0.25
+"""Seconds between two looks at what is waited for."""
+_SILENCE = 3.0
+"""Seconds of waiting after which the user is told what for."""
+_STALE = 1.0
+"""Seconds for which Ray may count a processor as taken that has been released."""
 
 
 class Machines:
@@ -36,15 +46,56 @@ class Machines:
         self._files = ray.put(pickle.dumps((own_digest(), SentFiles(files, Path.cwd()))))
         self._call = ray.remote(num_cpus=1, max_retries=1)(_call)
         self._asked: list[Any] = []
+        self._released_at = -math.inf
 
     @property
     def processors(self) -> int:
         """How many there are now."""
         return sum(int(node["CPU"]) for node in self._nodes)
 
+    @property
+    def free(self) -> int:
+        """How many processors no job has taken."""
+        time.sleep(max(0.0, self._released_at + _STALE - time.monotonic()))
+        return int(self.ray.available_resources().get("CPU", 0))
+
+    def wait_for_processor(self, deadline: Deadline) -> None:
+        """Return once one is free; raises ``NoProcessor``. It is asked for, so that an autoscaler adds a machine."""
+        if not self.free:
+            actor = self.ray.remote(num_cpus=1)(_Placeholder).remote()
+            try:
+                self.wait_for_any([actor.begin.remote()], deadline)
+            finally:
+                self.release([actor])
+
+    def wait_for_any(self, asked: list[Any], deadline: Deadline) -> None:
+        """Return once one of some actors has answered, and say so if that takes long; raises ``NoProcessor``."""
+        begun, is_told = time.monotonic(), False
+        while not self.ray.wait(asked, num_returns=1, timeout=_LOOK)[0]:
+            if deadline.left == 0:
+                raise NoProcessor(f"out of time after {deadline.elapsed:.0f} s, waiting for {self._awaited}")
+            if not is_told and time.monotonic() - begun > _SILENCE:
+                print(f"conclave: waiting for {self._awaited}; Ctrl-C ends it", file=sys.stderr, flush=True)
+                is_told = True
+
+    def release(self, actors: Sequence[Any]) -> None:
+        """End some actors."""
+        for actor in actors:
+            self.ray.kill(actor)
+            self._released_at = time.monotonic()
+
+    @property
+    def _awaited(self) -> str:
+        if not self.processors:
+            return "a worker on the Ray cluster (no machine has a processor yet)"
+        return f"a worker on the Ray cluster ({self.free} of {self.processors} processors are free)"
+
     def memory(self, of_machine: int | None = None) -> int:
         """Bytes for each processor, where there are least. of_machine: what may be taken of each, if not most."""
-        return int(min((of_machine or _SHARE * node["memory"]) / node["CPU"] for node in self._nodes))
+        shares = [(of_machine or _SHARE * node["memory"]) / node["CPU"] for node in self._nodes]
+        if not shares:
+            raise UsageError("the Ray cluster has lost its last machine with a processor: see ray status")
+        return int(min(shares))
 
     @property
     def _nodes(self) -> list[dict[str, float]]:
@@ -65,16 +116,24 @@ class Machines:
             self.ray.cancel(one, force=True)
 
 
+class _Placeholder:
+    """An actor that only takes a processor."""
+
+    def begin(self) -> None:
+        """Answer once it has one."""
+
+
 @contextmanager
-def machines(address: str, files: Mapping[Path, bytes]) -> Iterator[Machines]:
+def machines(address: str, files: Mapping[Path, bytes], deadline: Deadline | None = None) -> Iterator[Machines]:
     """The machines of a cluster, as long as the block runs; raises ``UsageError`` where there is none to be had.
 
     address: as Ray has them; ``auto`` is the cluster that this machine belongs to, ``local`` a new one on it alone.
-    A connection that there is already is used.
+    A connection that there is already is used. Waits for a free processor, and raises ``NoProcessor`` at the deadline.
     """
     with connected(address) as ray:
         found = Machines(ray, files)
         try:
+            found.wait_for_processor(deadline or Deadline())
             yield found
         except BaseException:
             found.stop()
@@ -114,14 +173,20 @@ def _demand_answer(address: str) -> None:
     """Raise ``OSError`` where nobody listens at an address; Ray would wait for an hour."""
     host, _, port = address.rpartition("/")[2].rpartition(":")
     if port.isdigit():
-        socket.create_connection((host, int(port)), timeout=5).close()
+        socket.create_connection((host.strip("[]"), int(port)), timeout=5).close()
 
 
 def _no_cluster(address: str, problem: str) -> str:
+    if re.search(r"auth\w*[ _]token|token auth", problem, re.I):
+        return (
+            f"Ray wants the token of the cluster at {address}, and this machine has none or another one: print it on "
+            "the head node with ray get-auth-token, and copy it to ~/.ray/auth_token here (conclave help cluster)"
+        )
     if "ersion mismatch" in problem:
         return f"this machine and the cluster have to have the same versions of Ray and Python: {problem}"
     return (
-        f"there is no Ray cluster at {address}: start one with ray start --head, and give the address that it says "
+        f"there is no Ray cluster at {address}: start one with ray get-auth-token --generate && ray start --head, "
+        "and give the address that it says "
         f"(--cluster local is a cluster on this machine alone). Ray says: {problem.strip().splitlines()[0]}"
     )
 

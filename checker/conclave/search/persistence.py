@@ -116,13 +116,13 @@ class OnCluster:
 
         asked = PartedProblem(native.assembly, replace(problem, step=0, check=0), footprints(), own_digest())
         with ExitStack() as held:
-            there = held.enter_context(machines(self.address, {}))
+            there = held.enter_context(machines(self.address, {}, request.deadline))
             directory = self.checkpoint or Path(held.enter_context(tempfile.TemporaryDirectory(prefix="conclave-")))
             kept = checkpoint_of(directory, request.title, properties, native, problem, self.source)
             held.callback(kept.close)
 
             def hire() -> RayCrew:
-                return RayCrew(there, asked, request.threads, request.memory)
+                return RayCrew(there, asked, request.threads, request.memory, request.deadline)
 
             found = LastingSearch(problem, hire, kept, self.checkpoint is not None, self.every, decided_after)
             found.held = held.pop_all()

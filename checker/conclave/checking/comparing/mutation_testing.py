@@ -6,7 +6,7 @@ import hashlib
 import time
 from collections.abc import Iterator, Mapping, Sequence
 from concurrent.futures import Future, ProcessPoolExecutor, wait
-from contextlib import AbstractContextManager
+from contextlib import contextmanager
 from dataclasses import dataclass, replace
 from enum import Enum
 from pathlib import Path
@@ -16,7 +16,7 @@ from typing import TYPE_CHECKING, Any, TypeVar
 import numpy as np
 
 from conclave.base.cores import usable_cores
-from conclave.base.deadline import Deadline, GaveUp, time_limit, uninterrupted
+from conclave.base.deadline import Deadline, GaveUp, NoProcessor, time_limit, uninterrupted
 from conclave.base.errors import ModelMistake, UsageError
 from conclave.base.sent_files import here
 from conclave.checking.comparing.difference import BehaviorDifference, difference
@@ -113,7 +113,7 @@ def fates(
         )
         and _can_be(name, {**parameters, **environment})
     ]
-    with _workers(cluster) as pool:  # this process compiles nothing: it could not be copied while it does
+    with _workers(cluster, seconds) as pool:  # this process compiles nothing: it could not be copied while it does
         with uninterrupted():
             known = [pool.submit(expected, one) for one in configurations]
             known = known or [pool.submit(as_it_is, name, parameters, False)]
@@ -137,13 +137,16 @@ def _can_be(name: str, parameters: Mapping[str, Any]) -> bool:
     return True
 
 
-def _workers(cluster: str) -> AbstractContextManager[ProcessPoolExecutor | Machines]:
+@contextmanager
+def _workers(cluster: str, seconds: float | None) -> Iterator[ProcessPoolExecutor | Machines]:
     """What work is submitted to."""
-    if not cluster:
-        return processes_for(usable_cores())
     from conclave.base.machines import machines
 
-    return machines(cluster, files_read())
+    try:
+        with machines(cluster, files_read(), Deadline(seconds)) if cluster else processes_for(usable_cores()) as pool:
+            yield pool
+    except NoProcessor as late:
+        raise UsageError(f"{late}; give more with --seconds, or leave --cluster out") from None
 
 
 def _result(future: Future[T]) -> T:

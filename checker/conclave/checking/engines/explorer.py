@@ -8,7 +8,7 @@ from functools import partial
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-from conclave.base.deadline import GaveUp, end_alarm, uninterrupted
+from conclave.base.deadline import GaveUp, NoProcessor, end_alarm, uninterrupted
 from conclave.base.errors import UsageError
 from conclave.checking.engine import EXPLORER, Engine
 from conclave.checking.unknown_verdicts import not_compiled, nothing_known
@@ -78,6 +78,8 @@ class ExplorerEngine(Engine):
                 None if tell is None else lambda found, k: tell(violation_of(found, k)),
                 may_reduce=not (request.option(NO_SYMMETRY) or bounds or chances),
             )
+        except NoProcessor as problem:
+            return nothing_known(request, self.name, f"{problem}; give more with --seconds, or leave --cluster out")
         except GaveUp as problem:
             return not_compiled(request, self.name, problem)
         except MemoryError as problem:

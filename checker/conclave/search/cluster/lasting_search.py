@@ -8,9 +8,10 @@ from __future__ import annotations
 
 import time
 from collections.abc import Callable
-from contextlib import ExitStack
+from contextlib import ExitStack, suppress
 from pathlib import Path
 
+from conclave.base.deadline import NoProcessor
 from conclave.base.errors import UsageError
 from conclave.search.cluster.cluster_search import ClusterSearch, Crew, PartLost
 from conclave.search.disk.checkpoint import Checkpoint
@@ -83,6 +84,8 @@ class LastingSearch:
                 self.notes.append(f"a worker was lost at depth {lost_at}, and the search went on from depth {saved_at}")
             except MemoryError:
                 self.current.give_up()
+            except NoProcessor as late:
+                self.notes.append(f"a worker was lost at depth {lost_at}; {late}")
             return self.current.status
 
     def go_over_to(self, step: int, check: int) -> None:
@@ -113,14 +116,13 @@ class LastingSearch:
         while self._attempts < MOST_ATTEMPTS:
             self._attempts += 1
             self._saved_at = time.perf_counter()
-            crew = self._hire()
-            try:
-                return ClusterSearch(self._subject, crew, self._decided_after, self._levels, self._progress)
-            except PartLost:
-                crew.close()
-            except BaseException:
-                crew.close()
-                raise
+            with suppress(PartLost):
+                crew = self._hire()
+                try:
+                    return ClusterSearch(self._subject, crew, self._decided_after, self._levels, self._progress)
+                except BaseException:
+                    crew.close()
+                    raise
         raise MemoryError(f"workers were killed {MOST_ATTEMPTS} times")
 
     def _confirm(self, status: Status) -> None:

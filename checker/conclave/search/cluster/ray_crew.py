@@ -9,6 +9,7 @@ from typing import Any
 
 import numpy as np
 
+from conclave.base.deadline import Deadline
 from conclave.base.errors import UsageError
 from conclave.base.machines import Machines, cannot_work, demand_same
 from conclave.native.machine_code import MachineCode
@@ -20,8 +21,8 @@ from conclave.search.memory.sleep_sets import Footprint
 _FEW = 20_000
 """States that are to be expanded next, about, up to which what is found passes through the process that asks."""
 
-_PATIENCE = 5.0
-"""Seconds between two looks whether there are still machines for all workers that are being started."""
+_PATIENCE = 10.0
+"""Seconds in which no further worker has started, after which the search does without the rest."""
 
 
 @dataclass(frozen=True)
@@ -38,13 +39,16 @@ class PartedProblem:
 class Worker:
     """A part, in a process of its own, which may be on another machine."""
 
-    def begin(self, problem: bytes, part: int, parts: int, memory: int) -> None:
+    def begin(self, problem: bytes) -> None:
+        """Compile the steps."""
+        self._asked: PartedProblem = pickle.loads(problem)
+        demand_same(self._asked.conclave)
+        self._code = MachineCode(self._asked.assembly, optimized=True)
+
+    def take_part(self, part: int, parts: int, memory: int) -> None:
         """Have the initial states."""
-        asked: PartedProblem = pickle.loads(problem)
-        demand_same(asked.conclave)
-        self._code = MachineCode(asked.assembly, optimized=True)
-        native = replace(asked.problem, step=self._code.address("step"), check=self._code.address("check"))
-        self._part = Part(native, part, parts, memory, asked.footprints)
+        native = replace(self._asked.problem, step=self._code.address("step"), check=self._code.address("check"))
+        self._part = Part(native, part, parts, memory, self._asked.footprints)
 
     def explore(self, is_next_level: bool, *received: Words) -> tuple[Heard | Words, ...]:
         """As the part does; first what it tells, then the rows for each part."""
@@ -63,32 +67,43 @@ class Worker:
 class RayCrew:
     """Actors on the machines of a cluster.
 
-    most: so many of them at most; as many as there are processors if None. memory: bytes that they may take together of
-    each machine.
+    most: so many of them at most; as many as there are free processors if None. memory: bytes that they may take
+    together of each machine. Raises ``NoProcessor`` if none has started by the deadline.
     """
 
-    def __init__(self, machines: Machines, problem: PartedProblem, most: int | None, memory: int) -> None:
-        self._ray, self.size = machines.ray, 0
-        self._workers: list[Any] = []
+    def __init__(
+        self, machines: Machines, problem: PartedProblem, most: int | None, memory: int, deadline: Deadline
+    ) -> None:
+        self._machines, self._ray = machines, machines.ray
+        free = max(1, machines.free)
+        actor = self._ray.remote(num_cpus=1)(Worker)
+        self._workers = [actor.remote() for _ in range(min(most or free, free))]
         self._telling: list[Any] = []
-        sent = self._ray.put(pickle.dumps(problem))
-        while not self.size or not self._are_ready(_PATIENCE):
-            if not 0 < self.size <= machines.processors:  # or a machine is gone that was to have one
-                self.close()
-                self.size = min(most or machines.processors, machines.processors)
-                self._begin(sent, machines.memory(memory))
-        self._got(self._telling)
+        try:
+            self._start(self._ray.put(pickle.dumps(problem)), deadline)
+            self.size, share = len(self._workers), machines.memory(memory)
+            self._got([worker.take_part.remote(part, self.size, share) for part, worker in enumerate(self._workers)])
+        except BaseException:
+            self.close()
+            raise
         self._incoming: list[list[Any]] = [[] for _ in self._workers]
         self._frontier = 0
         self._is_direct = False
 
-    def _begin(self, problem: Any, memory: int) -> None:
-        """Have so many workers started."""
-        actor = self._ray.remote(num_cpus=1)(Worker)
-        self._workers = [actor.remote() for _ in range(self.size)]
-        self._telling = [
-            worker.begin.remote(problem, part, self.size, memory) for part, worker in enumerate(self._workers)
-        ]
+    def _start(self, problem: Any, deadline: Deadline) -> None:
+        """Keep the workers that start: another job may take a processor first, and a machine may go."""
+        asked = [worker.begin.remote(problem) for worker in self._workers]
+        self._machines.wait_for_any(asked, deadline)
+        ready: list[Any] = []
+        while len(ready) < len(asked):
+            patience = _PATIENCE if deadline.left is None else min(_PATIENCE, deadline.left)
+            more = self._ray.wait(asked, num_returns=len(ready) + 1, timeout=patience)[0]
+            if len(more) == len(ready):
+                break
+            ready = more
+        self._machines.release([worker for worker, one in zip(self._workers, asked, strict=True) if one not in ready])
+        self._workers = [worker for worker, one in zip(self._workers, asked, strict=True) if one in ready]
+        self._got(ready)
 
     def explore(self, is_next_level: bool) -> None:
         """Let all parts go on, with what they have found for each other.
@@ -131,8 +146,7 @@ class RayCrew:
 
     def close(self) -> None:
         """End their work."""
-        for worker in self._workers:
-            self._ray.kill(worker)
+        self._machines.release(self._workers)
 
     def _are_ready(self, seconds: float) -> bool:
         """Whether all workers have done what they were told last, or do within so many seconds."""
