@@ -64,7 +64,7 @@ class Kubernetes(Election):
         when(self.holder is None or self.holder == i or (self.has_seen[i] and self.patience[i] == 0))
         self.leads[i] = True
         self.update(i)
-        self.deadline[i] = self.tries_for()  # the first renewal is due at once
+        self.deadline[i] = min(self.deadline[i], self.tries_for())  # the first renewal is due at once
 
     @rule(i=Election.Node, prompt=True)
     def renew(self, i: int) -> None:

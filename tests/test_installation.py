@@ -8,6 +8,7 @@ import subprocess
 import sys
 import sysconfig
 import venv
+import zipfile
 from pathlib import Path
 
 import pytest
@@ -39,30 +40,34 @@ def call(*command: str | Path, at: Path) -> str:
     return done.stdout
 
 
-def built(how: str, at: Path) -> Path:
+def built(how: str, at: Path, has_links: bool = True) -> Path:
     """The wheel that pip would install, made from a copy of the sources, since setuptools leaves files beside them."""
     source = at / "source"
     source.mkdir()
-    for name in ("pyproject.toml", "README.md"):
+    for name in ("pyproject.toml", "setup.py", "README.md"):
         shutil.copy(TOP / name, source)
     for name in ("checker", "models", "specs", "docs"):
         left_out = shutil.ignore_patterns("__pycache__", "*.egg-info")
         shutil.copytree(TOP / name, source / name, symlinks=True, ignore=left_out)
+    for link in [] if has_links else [path for path in source.rglob("*") if path.is_symlink()]:
+        target = link.readlink()
+        link.unlink()
+        link.write_text(str(target))  # as git does without symbolic links
     call(sys.executable, "-c", f"from setuptools import build_meta; build_meta.{how}({str(at)!r})", at=source)
     (wheel,) = at.glob("*.whl")
     return wheel
 
 
 @pytest.mark.full
-@pytest.mark.parametrize("how", ["build_wheel", "build_editable"])
-def test_an_installation_has_types_and_leaves_others_alone(how: str, tmp_path: Path) -> None:
+@pytest.mark.parametrize(("how", "has_links"), [("build_wheel", True), ("build_editable", False)])
+def test_an_installation_has_types_and_leaves_others_alone(how: str, has_links: bool, tmp_path: Path) -> None:
     venv.create(tmp_path / "venv", symlinks=True)
     commands, packages = tmp_path / "venv/bin", next(tmp_path.glob("venv/lib/python*/site-packages"))
     for name in OWN:
         (packages / name).mkdir()
         (packages / name / "__init__.py").write_text("is_mine = True\n")
     pip = (sys.executable, "-m", "pip", "--quiet", "--python", commands / "python")
-    call(*pip, "install", "--no-index", "--no-deps", "--no-compile", built(how, tmp_path), at=tmp_path)
+    call(*pip, "install", "--no-index", "--no-deps", "--no-compile", built(how, tmp_path, has_links), at=tmp_path)
     installed = {path.name.partition("-")[0] for path in packages.iterdir()}
     assert installed - {*OWN} <= {"conclave", "__editable__.conclave"}
     dependencies = packages / "dependencies.pth"
@@ -87,6 +92,35 @@ def test_an_installation_has_types_and_leaves_others_alone(how: str, tmp_path: P
     dependencies.unlink()
     call(*pip, "uninstall", "--yes", "conclave", at=tmp_path)
     assert {path.name for path in packages.iterdir()} == {*OWN}
+
+
+def test_a_source_without_links_gives_a_whole_wheel(tmp_path: Path) -> None:
+    with zipfile.ZipFile(built("build_wheel", tmp_path, has_links=False)) as wheel:
+        names = {*wheel.namelist()}
+    files = [
+        *TOP.glob("models/**/*.py"),
+        *TOP.glob("specs/**/*.py"),
+        *TOP.glob("specs/**/*.toml"),
+        *TOP.glob("docs/*.md"),
+    ]
+    assert {f"conclave/{path.relative_to(TOP)}" for path in files} - names == set()
+
+
+@pytest.mark.parametrize(
+    ("line", "status"),
+    [
+        ("import conclave.command.main", 2),
+        ("from conclave import Model", 2),
+        ("import conclave.command.pytest_plugin", 0),
+    ],
+)
+def test_windows_is_pointed_to_wsl(line: str, status: int) -> None:
+    """The plugin, which pytest loads in every project, stops nobody there."""
+    pretend = "import sys; sys.platform = 'win32'; sys.modules.update(resource=None, fcntl=None)"
+    pretend = pretend if status else f"import pytest; {pretend}"
+    done = subprocess.run([sys.executable, "-c", f"{pretend}; {line}"], capture_output=True, text=True, timeout=60)
+    assert done.returncode == status
+    assert ["WSL" in one for one in done.stderr.splitlines()] == [True] * bool(status)
 
 
 @pytest.mark.skipif(not (TOP / ".git").exists() or not shutil.which("git"), reason="needs a checkout and git")

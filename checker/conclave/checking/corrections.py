@@ -33,7 +33,9 @@ CORRECTIONS = (
         "a holder takes its own lease back without waiting, and its first renewal is due at once",
     ),
     Correction("Raft", "2360ba6", "a hand-over passes the lease, and a node that is down begins no election"),
-    Correction("Zookeeper", "2360ba6", "a server counts the notes of servers that already follow or lead as votes"),
+    Correction(
+        "Zookeeper", "2360ba6", "a server joins a majority of its round also if the followers name different epochs"
+    ),
 )
 
 

@@ -1,10 +1,12 @@
 #!/usr/bin/env bash
-# Wrote the files in this folder, other than room.py and my_lease.py, with Conclave as of commit 2360ba6 installed: cd here, and run it.
+# Wrote the files in this folder, other than room.py, my_lease.py, durations.py and led.*, with Conclave as of commit 2360ba6 installed: cd here, and run it.
 set -euo pipefail
 
 # What shipped models import: people copy them, and change the copy.
 models=$(python -c "import conclave; print(*conclave.__path__)")/models
 grep -rhE '^from conclave\.' --include '*.py' "$models"/ | sort -u > imports.txt
+
+python ../subclasses.py
 
 conclave new greeting
 cat >> greeting.toml <<'SUITE'

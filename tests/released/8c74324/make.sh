@@ -8,6 +8,8 @@ grep -rhE '^from conclave\.' --include '*.py' "$models"/ | sort -u > imports.txt
 
 python ../surface.py > surface.txt
 
+python ../subclasses.py
+
 conclave new greeting
 cat >> greeting.toml <<'SUITE'
 

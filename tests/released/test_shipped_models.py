@@ -1,0 +1,85 @@
+"""Shipped models are an interface: what a release recorded of them, and of classes derived from them, stays true.
+
+The exceptions are those in ``checking/corrections.py``, of which ``conclave check`` tells.
+"""
+
+from __future__ import annotations
+
+import json
+import shutil
+from dataclasses import replace
+from pathlib import Path
+
+import pytest
+
+from conclave.checking.corrections import CORRECTIONS, corrections_of
+from conclave.checking.find_model import find_model
+from conclave.checking.suites.check_suites import Plan, check_one
+from conclave.checking.suites.suite import read_suite, suite_files
+from conclave.command.common import DIFFERENT, EXPECTED
+from conclave.command.main import main
+from tests.released.subclasses import result_of
+
+HERE = Path(__file__).parent
+RELEASES = ("2360ba6", "8c74324")
+QUICK = ("MyKubernetes", "MyLease", "LongDeadline")
+SUBCLASSES = [
+    pytest.param(release, name, *case, id=f"{release}-{name}", marks=() if name.endswith(QUICK) else pytest.mark.full)
+    for release in RELEASES
+    for name, case in json.loads((HERE / release / "shipped" / "results.json").read_text()).items()
+]
+
+
+def is_corrected(model: str, release: str) -> bool:
+    return any(one.after in RELEASES[RELEASES.index(release) :] for one in corrections_of(find_model(model)))
+
+
+@pytest.mark.parametrize(("release", "name", "parameters", "properties", "recorded"), SUBCLASSES)
+def test_a_subclass_gives_what_it_gave(
+    release: str, name: str, parameters: dict, properties: list[str], recorded: dict
+) -> None:
+    model = str(HERE / release / "shipped" / name)
+    found = result_of(model, parameters, properties)
+    assert {one: found["verdicts"].get(one) for one in recorded["verdicts"]} == recorded["verdicts"]
+    assert found["sizes"] == recorded["sizes"] or is_corrected(model, release)
+
+
+def test_a_subclass_of_kubernetes_keeps_its_own_deadline() -> None:
+    assert main(["run", str(HERE / "2360ba6" / "durations.py"), "--property", "uniqueness"]) == EXPECTED
+
+
+@pytest.mark.parametrize("release", RELEASES)
+def test_what_a_release_recorded_is_still_recorded(release: str) -> None:
+    """``conclave check`` holds the present suites against the models, so only what they lack is searched here."""
+    present = [one for file in suite_files() for one in read_suite(file).configurations]
+    files = sorted((HERE / release / "shipped").glob("*.toml"))
+    assert len(files) > 20
+    for old in (one for file in files for one in read_suite(file).configurations):
+        if is_corrected(old.model, release):
+            continue
+        same = [one for one in present if (one.model, one.parameters) == (old.model, old.parameters) and one.sizes]
+        if not same:
+            assert old.large or check_one(old, Plan(1 << 30)).differences == (), old
+            continue
+        new = next((one for one in same if one.suite.name == old.suite.name and one.name == old.name), same[0])
+        kept = {what: getattr(old, what) for what in ("expect", "sizes", "counterexamples", "bounds", "chances")}
+        assert replace(new, **kept) == new, old
+
+
+@pytest.mark.parametrize(("release", "status"), [("2360ba6", DIFFERENT), ("8c74324", EXPECTED)])
+def test_a_correction_is_told(release: str, status: int, tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+    suite = shutil.copy(HERE / release / "shipped" / "kubernetes.toml", tmp_path)
+    words = ["check", suite, "--only", "two nodes"]
+    assert main(words) == status
+    out = " ".join(capsys.readouterr().out.split())
+    assert ("Kubernetes was corrected after release 2360ba6" in out) == (f"{suite} --record" in out) == bool(status)
+    assert main([*words, "--record"]) == main(words) == EXPECTED
+
+
+def test_a_suite_with_a_fault_that_has_no_effect() -> None:
+    assert main(["check", str(HERE / "2360ba6" / "led.toml"), "--processes", "1"]) == EXPECTED
+
+
+def test_the_docs_name_each_correction() -> None:
+    page = (HERE.parents[1] / "docs" / "compatibility.md").read_text()
+    assert [one for one in CORRECTIONS if f"| `{one.model}` | {one.after} | {one.what} |" not in page] == []
