@@ -16,7 +16,7 @@ def rebuilt(terms: Terms, root: Expr, cells: Mapping[int, Expr], known: dict[Exp
         for expr in descend([root], known):
             cell = cell_of(expr)
             if cell is None:
-                known[expr] = _again(terms, expr, [known[arg] for arg in expr.args])
+                known[expr] = made_of(terms, expr, [known[arg] for arg in expr.args])
             else:
                 known[expr] = cells.get(cell, expr)
     return known[root]
@@ -31,11 +31,12 @@ def rebuilt_for_each(terms: Terms, root: Expr, cell: int, values: Iterable[Expr]
     for value in values:
         made: dict[Expr, Expr] = {}
         for expr in depends:
-            made[expr] = _again(terms, expr, [made.get(arg, arg) for arg in expr.args]) if expr.args else value
+            made[expr] = made_of(terms, expr, [made.get(arg, arg) for arg in expr.args]) if expr.args else value
         yield made.get(root, root)
 
 
-def _again(terms: Terms, expr: Expr, args: list[Expr]) -> Expr:
+def made_of(terms: Terms, expr: Expr, args: list[Expr]) -> Expr:
+    """The operator of an expression, applied to other arguments and simplified."""
     op, data = expr.op, expr.data
     if op is Op.CONST:
         return terms.bool(bool(data)) if expr.kind is Kind.BOOL else terms.int(data)
