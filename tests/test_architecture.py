@@ -12,7 +12,8 @@ import conclave
 
 PACKAGE = Path(conclave.__file__).parent
 LAYERS = (
-    "base", "language", "frontend", "runs", "compiler", "native", "smt", "search", "liveness", "every_n", "probability",
+    "base", "language", "frontend", "runs", "compiler", "native", "smt", "search", "liveness", "bdd", "every_n",
+    "probability",
     "counterexamples", "checking", "reports", "systems", "command",
 )  # fmt: skip
 """From the lowest up, as in ARCHITECTURE.md."""

@@ -8,6 +8,8 @@ from typing import TYPE_CHECKING, NoReturn
 
 from conclave.base.errors import UsageError
 from conclave.base.replace_file import replace_file
+from conclave.bdd.proof import TITLE as DIAGRAM_TITLE
+from conclave.checking.engines.bdd import demand_diagrams
 from conclave.checking.find_model import find_model
 from conclave.compiler.compile import compile_model
 from conclave.language.model import Model
@@ -113,6 +115,12 @@ def check_certificate(
             *(claimed for claimed, _ in chosen.temporal),
         ] or _no_property_of("runs", origin)
         return origin, Termination(model).check(text, about[0], Limits(seconds))
+    if text.startswith(DIAGRAM_TITLE):
+        demand_diagrams()
+        from conclave.checking.diagram_verdicts import checked_certificate
+
+        origin = origin_in(text, DIAGRAM_TITLE)
+        return origin, checked_certificate(text, _model(origin, name or origin.model), origin, Limits(seconds))
     origin = origin_in(text)
     return origin, verify(text, _goal(origin, name or origin.model), Limits(seconds))
 

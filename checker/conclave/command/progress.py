@@ -19,6 +19,9 @@ _PLAIN_SECONDS = 10.0
 
 def words(progress: Progress) -> str:
     """How far a search has come, in a line."""
+    if progress.doing:
+        memory = f", {progress.memory >> 20} of {progress.limit >> 20} MB" if progress.memory else ""
+        return f"{progress.title}: {progress.doing}, {progress.seconds:.0f} s{memory}"
     pace = "making room" if progress.makes_room else f"{progress.rate / 1e6:.1f} million/s"
     return ", ".join(
         [

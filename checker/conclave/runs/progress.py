@@ -28,6 +28,8 @@ class Progress:
     seconds: float
     makes_room: bool = False
     violated: tuple[str, ...] = ()
+    doing: str = ""
+    """What an engine is at that counts no states."""
 
 
 Watcher = Callable[[Progress], None]

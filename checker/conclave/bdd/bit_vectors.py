@@ -1,0 +1,156 @@
+"""Numbers as vectors of decision diagrams, and the operators of expressions on them."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator, Sequence
+from dataclasses import dataclass
+from functools import reduce
+from operator import and_, or_, xor
+from typing import Any
+
+from oxidd.bcdd import BCDDFunction as Bdd
+
+from conclave.base.deadline import keep_going
+from conclave.bdd.variables import Unsupported
+from conclave.compiler.expr import Expr, Kind, Op
+
+_BITWISE = {Op.BITAND: and_, Op.BITOR: or_, Op.BITXOR: xor}
+_BY_CASES: dict[Op, Callable[[int, int], int]] = {
+    Op.MUL: lambda a, b: a * b,
+    Op.FLOORDIV: lambda a, b: a // b if b else 0,
+    Op.MOD: lambda a, b: a % b if b else 0,
+}
+
+
+@dataclass(frozen=True)
+class Number:
+    """``low`` plus an unsigned number, whose lowest bit comes first."""
+
+    bits: tuple[Bdd, ...]
+    low: int
+
+
+class Arithmetic:
+    """Applies operators to truth values, which are diagrams, and to numbers."""
+
+    def __init__(self, true: Bdd) -> None:
+        self._true, self._false = true, ~true
+
+    def apply(self, expr: Expr, args: list[Any]) -> Bdd | Number:
+        """The value of an expression whose arguments have these values."""
+        if expr.kind is Kind.BOOL:
+            return self._truth(expr, args)
+        return Number(tuple(self._bits(expr, args, (expr.high - expr.low).bit_length())), expr.low)
+
+    def _truth(self, expr: Expr, args: list[Any]) -> Bdd:
+        match expr.op:
+            case Op.CONST:
+                return self._true if expr.data else self._false
+            case Op.NOT:
+                return Bdd.__invert__(args[0])
+            case Op.AND:
+                return reduce(and_, reversed(args), self._true)
+            case Op.OR:
+                return reduce(or_, reversed(args), self._false)
+            case Op.ITE:
+                return Bdd.ite(*args)
+            case Op.PICK:
+                return self._pick(args[0], [[item] for item in args[1:]])[0]
+            case Op.EQ if expr.args[0].kind is Kind.BOOL:
+                return Bdd.equiv(*args)
+            case Op.EQ:
+                return reduce(and_, map(Bdd.equiv, *self._aligned(*args)), self._true)
+            case Op.LT | Op.LE:
+                found = self._true if expr.op is Op.LE else self._false
+                for x, y in zip(*self._aligned(*args), strict=True):
+                    found = (x ^ y).ite(y, found)
+                return found
+        raise Unsupported(f"the operator {expr.op.value}")
+
+    def _bits(self, expr: Expr, args: list[Any], width: int) -> Sequence[Bdd]:
+        op, low = expr.op, expr.low
+        if op in _BITWISE:
+            size = max(arg.high for arg in expr.args).bit_length()
+            masks = (self.rebased(arg, 0, size) for arg in args)
+            return self.rebased(Number(tuple(map(_BITWISE[op], *masks)), 0), low, width)
+        if op in _BY_CASES:
+            right = list(self.cases(args[1]))
+            pairs = ((_BY_CASES[op](x, y), p & q) for x, p in self.cases(args[0]) for y, q in right)
+            return self._of_cases(pairs, low, width)
+        match op:
+            case Op.CONST:
+                return ()
+            case Op.NARROW:
+                return self.rebased(args[0], low, width)
+            case Op.ITE:
+                return [
+                    args[0].ite(x, y) for x, y in zip(*(self.rebased(a, low, width) for a in args[1:]), strict=True)
+                ]
+            case Op.PICK:
+                return self._pick(args[0], [self.rebased(item, low, width) for item in args[1:]])
+            case Op.ADD:
+                return self._sum(self.rebased(args[0], low, width), self.rebased(args[1], 0, width), self._false)
+            case Op.SUB:
+                negated = [~bit for bit in self.rebased(args[1], 0, width)]
+                return self._sum(self.rebased(args[0], low, width), negated, self._true)
+            case Op.BIT:
+                return self._of_cases(((1 << k, p) for k, p in self.cases(args[0]) if 0 <= k < 62), low, width)
+            case Op.POPCOUNT:
+                total = self._constant(-low, width)
+                for bit in self.rebased(args[0], 0, expr.args[0].high.bit_length()):
+                    total = self._sum(total, self._constant(0, width), bit)
+                return total
+            case Op.EXTRACT:
+                return self.rebased(args[0], 0, sum(expr.data))[expr.data[0] :]
+            case Op.CONCAT:
+                return [bit for arg, size in zip(args, expr.data, strict=True) for bit in self.rebased(arg, 0, size)]
+        raise Unsupported(f"the operator {op.value}")
+
+    def rebased(self, number: Number, low: int, width: int) -> Sequence[Bdd]:
+        """The bits of a number less ``low``, modulo 2 to the ``width``."""
+        if not number.bits:
+            return self._constant(number.low - low, width)
+        bits = [*number.bits[:width], *[self._false] * (width - len(number.bits))]
+        return bits if number.low == low else self._sum(bits, self._constant(number.low - low, width), self._false)
+
+    def cases(self, number: Number, within: Bdd | None = None) -> Iterator[tuple[int, Bdd]]:
+        """Each value that a number has somewhere, and where."""
+        waiting = [(number.low, 0, self._true if within is None else within)]
+        while waiting:
+            keep_going()
+            value, k, where = waiting.pop()
+            if not where.satisfiable():
+                continue
+            if k == len(number.bits):
+                yield value, where
+            else:
+                waiting += [(value + (1 << k), k + 1, where & number.bits[k]), (value, k + 1, where & ~number.bits[k])]
+
+    def _constant(self, value: int, width: int) -> list[Bdd]:
+        return [self._true if value >> k & 1 else self._false for k in range(width)]
+
+    def _aligned(self, a: Number, b: Number) -> tuple[Sequence[Bdd], Sequence[Bdd]]:
+        low = min(a.low, b.low)
+        width = max(one.low + (1 << len(one.bits)) - 1 - low for one in (a, b)).bit_length()
+        return self.rebased(a, low, width), self.rebased(b, low, width)
+
+    def _sum(self, a: Sequence[Bdd], b: Sequence[Bdd], carry: Bdd) -> list[Bdd]:
+        found = []
+        for x, y in zip(a, b, strict=True):
+            found.append(x ^ y ^ carry)
+            carry = (x ^ y).ite(carry, x)
+        return found
+
+    def _pick(self, index: Number, items: list[Sequence[Bdd]]) -> Sequence[Bdd]:
+        found = items[0]
+        for k, where in self.cases(index):
+            if 0 < k < len(items):
+                found = [where.ite(x, y) for x, y in zip(items[k], found, strict=True)]
+        return found
+
+    def _of_cases(self, cases: Iterator[tuple[int, Bdd]], low: int, width: int) -> list[Bdd]:
+        found = self._constant(0, width)
+        for value, where in cases:
+            keep_going()
+            found = [bit | where if value - low >> k & 1 else bit for k, bit in enumerate(found)]
+        return found

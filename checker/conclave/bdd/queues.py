@@ -1,0 +1,243 @@
+"""Expressions of a model as expressions over scalars: a queue becomes its slots, or the set of its messages."""
+
+from __future__ import annotations
+
+from collections.abc import Hashable, Iterable, Mapping
+from dataclasses import dataclass
+from typing import Any
+
+from conclave.bdd.variables import Role, Unsupported, Variable, Variables
+from conclave.compiler.expr import Expr, Kind, Op, Terms, all_below, descend
+from conclave.compiler.rebuild import made_of
+
+Entry = tuple[Expr, Expr]
+"""Whether an element is there, and the packed element."""
+
+Slots = list[Entry]
+"""A queue as it is, the head first. A free slot holds 0."""
+
+
+@dataclass(frozen=True)
+class Members:
+    """A link of which only the set of messages is known.
+
+    entries: by ``(cell, message)`` what a link held before the step; by anything else what was put there in the step.
+    """
+
+    cell: int
+    entries: Mapping[Hashable, Entry]
+
+
+class Lowering:
+    """Translates expressions, each once.
+
+    alphabets: by cell, the messages of each link that is a set. head: a link, and the message that is at its head.
+    """
+
+    def __init__(
+        self,
+        terms: Terms,
+        variables: Variables,
+        alphabets: Mapping[int, Iterable[int]],
+        head: tuple[int, int] | None = None,
+    ) -> None:
+        self._terms, self._variables, self._alphabets, self._head = terms, variables, alphabets, head
+        self._known: dict[Expr, Any] = {}
+        self._sources: dict[Variable, Members] = {}
+
+    def scalar(self, root: Expr) -> Expr:
+        """A truth value or a number."""
+        found: Expr = self._value(root, self._known)
+        return found
+
+    def queue(self, root: Expr) -> Slots | Members:
+        """A queue."""
+        found: Slots | Members = self._value(root, self._known)
+        return found
+
+    def constraint(self, roots: list[Expr]) -> Expr:
+        """What is known of the inputs in translated expressions: a message that is looked at is one of its link."""
+        terms, found = self._terms, dict[Variable, Expr]()
+        while self._sources and (
+            new := [v for v in self._variables.read_by(roots) if v in self._sources.keys() - found]
+        ):
+            for one in new:
+                of = self._sources[one]
+                found[one] = terms.or_(terms.not_(some(terms, of)), contains(terms, of.entries.values(), one.expr))
+            roots = [found[one] for one in new]
+        return terms.and_(*found.values())
+
+    def _value(self, root: Expr, known: dict[Expr, Any]) -> Any:
+        for expr in descend([root], known):
+            known[expr] = self._translate(expr, [known[arg] for arg in expr.args])
+        return known[root]
+
+    def _translate(self, expr: Expr, args: list[Any]) -> Any:
+        if expr.kind is Kind.FIFO:
+            return self._queue(expr, args)
+        match expr.op:
+            case Op.CELL:
+                return self._variables.of(Role.SCALAR, expr.data).expr
+            case Op.LENGTH:
+                return self._length(expr.args[0], args[0])
+            case Op.ITEM:
+                return self._item(expr, *args)
+            case Op.EQ | Op.LT | Op.LE if {arg.op for arg in expr.args} == {Op.LENGTH, Op.CONST}:
+                return self._length_compared(expr)
+            case Op.AND | Op.OR if self._alphabets:
+                args = self._over_members(expr, args)
+        return made_of(self._terms, expr, args)
+
+    # Queues.
+
+    def _queue(self, expr: Expr, args: list[Any]) -> Slots | Members:
+        terms, of = self._terms, self._variables.of
+        free = (terms.false, terms.int(0))
+        if expr.op is Op.FIFO_EMPTY:
+            return [free] * terms.shape(expr)[1]
+        if expr.op is Op.FIFO_CELL:
+            cell, bits, capacity = expr.data
+            if cell in self._alphabets:
+                known = self._alphabets[cell]
+                return Members(cell, {(cell, m): (of(Role.HAS, cell, m).expr, terms.int(m)) for m in known})
+            return [
+                (of(Role.USED, cell, k).expr, of(Role.ITEM, cell, k).expr if bits else free[1]) for k in range(capacity)
+            ]
+        if expr.op is Op.ITE:
+            return self._either(*args)
+        queue = args[0]
+        if isinstance(queue, Members):
+            if expr.op is Op.POP:
+                return self._without_head(expr.args[0], queue)
+            return Members(queue.cell, {**queue.entries, expr: (terms.true, args[1])})
+        if expr.op is Op.POP:
+            return [*queue[1:], free]
+        if expr.op is Op.PREPEND:
+            return [(terms.true, args[1]), *queue[:-1]]
+        ahead = [terms.true, *(used for used, _ in queue[:-1])]
+        return [
+            (before, terms.ite(used, item, terms.ite(before, args[1], free[1])))
+            for before, (used, item) in zip(ahead, queue, strict=True)
+        ]
+
+    def _either(self, condition: Expr, a: Slots | Members, b: Slots | Members) -> Slots | Members:
+        terms = self._terms
+        if condition.is_const:
+            return a if condition.data else b
+        if isinstance(a, list) and isinstance(b, list):
+            return [
+                (terms.ite(condition, p, q), terms.ite(condition, x, y)) for (p, x), (q, y) in zip(a, b, strict=True)
+            ]
+        left, right = entries_of(a), entries_of(b)
+        merged = {}
+        for key, (_, message) in {**left, **right}.items():
+            (p, x), (q, y) = (side.get(key, (terms.false, message)) for side in (left, right))
+            merged[key] = (terms.ite(condition, p, q), terms.ite(condition, x, y))
+        return Members(next(one.cell for one in (a, b) if isinstance(one, Members)), merged)
+
+    def _without_head(self, about: Expr, queue: Members) -> Members:
+        terms, stays = self._terms, self._variables.of(Role.STAYS, queue.cell, about=about).expr
+        head = self._known_head(about)
+        if head is None:
+            raise Unsupported("a step takes a message from a link other than by receiving it")
+        entries = {
+            key: (terms.and_(there, terms.or_(terms.not_(terms.eq(message, head)), stays)), message)
+            for key, (there, message) in queue.entries.items()
+        }
+        return Members(queue.cell, entries)
+
+    def _known_head(self, queue: Expr) -> Expr | None:
+        is_own = self._head is not None and queue.op is Op.FIFO_CELL and queue.data[0] == self._head[0]
+        return self._terms.int(self._head[1]) if self._head is not None and is_own else None
+
+    # What is asked of queues.
+
+    def _length(self, about: Expr, queue: Slots | Members) -> Expr:
+        terms, found = self._terms, self._terms.int(0)
+        if isinstance(queue, Members):
+            length = self._variables.of(Role.LENGTH, queue.cell, about=about).expr
+            least = terms.ite(terms.lt(found, length), length, terms.int(1))
+            return terms.ite(some(terms, queue), least, found)
+        for k, (used, _) in enumerate(queue, start=1):
+            found = terms.ite(used, terms.int(k), found)
+        return found
+
+    def _length_compared(self, expr: Expr) -> Expr:
+        terms, (a, b) = self._terms, expr.args
+        about, k = (b.args[0], a.data) if a.is_const else (a.args[0], b.data)
+        if expr.op is Op.EQ:
+            return terms.and_(self._at_least(about, k), terms.not_(self._at_least(about, k + 1)))
+        if a.is_const:
+            return self._at_least(about, k + (expr.op is Op.LT))
+        return terms.not_(self._at_least(about, k + (expr.op is Op.LE)))
+
+    def _at_least(self, about: Expr, k: int) -> Expr:
+        terms, queue = self._terms, self.queue(about)
+        if k <= 0:
+            return terms.true
+        if not isinstance(queue, Members):
+            return queue[k - 1][0] if k <= len(queue) else terms.false
+        any_ = some(terms, queue) if self._known_head(about) is None else terms.true
+        return any_ if k == 1 else terms.and_(any_, self._variables.of(Role.AT_LEAST, queue.cell, k, about).expr)
+
+    def _item(self, expr: Expr, queue: Slots | Members, index: Expr) -> Expr:
+        if not isinstance(queue, Members):
+            items = [item for _, item in queue]
+            return items[0] if index.is_const and not 0 <= index.data < len(items) else self._terms.pick(index, items)
+        head = self._known_head(expr.args[0])
+        if head is not None and index.is_const and index.data == 0:
+            return head
+        seen = self._variables.of(Role.PEEK, queue.cell, about=expr)
+        self._sources[seen] = queue
+        return seen.expr
+
+    def _over_members(self, expr: Expr, args: list[Expr]) -> list[Expr]:
+        """The arguments of a junction, in which ``any`` or ``all`` over the slots of a link is one over its members."""
+        terms, is_any = self._terms, expr.op is Op.OR
+        asked: dict[tuple[Expr, Expr], dict[int, int]] = {}
+        for place, arg in enumerate(expr.args):
+            slot = _slot_asked(arg, is_any)
+            if slot is None or not isinstance(queue := self.queue(slot[1].args[0]), Members):
+                continue
+            used, item = slot
+            cases = []
+            for there, message in queue.entries.values():
+                body = self._value(arg, {used: terms.bool(is_any), item: message})
+                cases.append(terms.and_(there, body) if is_any else terms.or_(terms.not_(there), body))
+            whole = terms.or_(*cases) if is_any else terms.and_(*cases)
+            inputs = [one.about for one in self._variables.read_by([whole]) if one.about is not None]
+            if item not in all_below(inputs):  # such an input would differ from message to message
+                asked.setdefault((item.args[0], whole), {})[item.args[1].data] = place
+        for (about, whole), places in asked.items():
+            if len(places) == terms.shape(about)[1]:  # of fewer slots, it would depend on the order
+                args = [whole if place in places.values() else arg for place, arg in enumerate(args)]
+        return args
+
+
+def _slot_asked(expr: Expr, is_any: bool) -> tuple[Expr, Expr] | None:
+    """Of ``k < length(q) and p(item(q, k))``, or of its dual: the comparison and the item."""
+    for used in expr.args if expr.op is (Op.AND if is_any else Op.OR) else ():
+        if used.op is (Op.LT if is_any else Op.LE):
+            k, length = used.args if is_any else used.args[::-1]
+            if k.is_const and length.op is Op.LENGTH:
+                items = (one for one in all_below([expr]) if one.op is Op.ITEM and one.args == (length.args[0], k))
+                if item := next(items, None):
+                    return used, item
+    return None
+
+
+def entries_of(queue: Slots | Members) -> Mapping[Hashable, Entry]:
+    """What a queue may hold, in no order."""
+    if isinstance(queue, Members):
+        return queue.entries
+    return {k: entry for k, entry in enumerate(queue) if not entry[0].is_const or entry[0].data}
+
+
+def some(terms: Terms, queue: Members) -> Expr:
+    """That a link is not empty."""
+    return terms.or_(*(there for there, _ in queue.entries.values()))
+
+
+def contains(terms: Terms, entries: Iterable[Entry], message: Expr) -> Expr:
+    """That a message is among some entries."""
+    return terms.or_(*(terms.and_(there, terms.eq(held, message)) for there, held in entries))

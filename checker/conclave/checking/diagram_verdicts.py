@@ -1,0 +1,200 @@
+"""What decision diagrams have found, as verdicts: proofs after Z3 has looked at them, and runs after their replay."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import replace
+from pathlib import Path
+
+from conclave.base.deadline import GaveUp, Interrupted, until
+from conclave.base.errors import ModelMistake, UsageError
+from conclave.bdd.confirm import Confirmation, Script, proof_in, verify
+from conclave.bdd.prover import BYTES_PER_NODE, Proved, Prover, Refuted
+from conclave.bdd.subject import Subject, room_for, subject_of
+from conclave.bdd.variables import Unsupported
+from conclave.checking.certificates import put_certificate
+from conclave.checking.engines.bdd import CONFIRMS, DIAGRAMS, EXACTLY, WITH_SETS
+from conclave.checking.state_verdicts import left_out_of
+from conclave.checking.temporal_verdicts import mistakes_of
+from conclave.checking.unknown_verdicts import STOPPED_AT_ERROR, not_compiled
+from conclave.language.formula import Formula
+from conclave.language.model import Model
+from conclave.language.network import Order
+from conclave.language.parameter_words import shown_parameters
+from conclave.language.properties import NO_MODEL_ERROR, Property, Scope, TemporalProperty
+from conclave.language.sizes import resized
+from conclave.liveness.resolve import resolved
+from conclave.runs.choose import Chosen, choose
+from conclave.runs.environment import scope_in_words
+from conclave.runs.progress import Progress
+from conclave.runs.refutation import refuted
+from conclave.runs.replay import ReplayError, replay
+from conclave.runs.request import Request
+from conclave.runs.verdict import Judge, Outcome, Run, Verdict
+from conclave.smt.certificate import Origin
+from conclave.smt.certificate_check import CertificateCheck
+from conclave.smt.limits import Limits
+from conclave.smt.smtlib import NotSmtLib
+
+CONFIRMATION = 60.0
+"""Seconds that Z3 has to confirm a proof, unless ``--seconds`` says how much time there is."""
+_PAUSE = 0.2
+"""Seconds between two words of progress."""
+
+
+class DiagramRun:
+    """One question to the engine. certificate: where the proof is to be written, if anywhere."""
+
+    def __init__(self, request: Request, certificate: Path | None) -> None:
+        self._request, self._certificate, chosen = request, certificate, request.chosen
+        self._errors = [NO_MODEL_ERROR] if chosen.errors else []
+        every: list[Property | TemporalProperty] = [*self._errors, *chosen.states, *(of for of, _ in chosen.temporal)]
+        self._asked = {one.name: one for one in every}
+        if certificate is not None and len(every) != 1:
+            names = ", ".join(self._asked)
+            raise UsageError(f"--certificate is about one property: name it with --property, one of: {names}")
+        self._judge = Judge(DIAGRAMS, scope_in_words(request.model))
+        self._verdicts: dict[str, Verdict] = {}
+        self._notes: list[str] = []
+        self._doing, self._told_at = "", 0.0
+
+    def answer(self) -> Run:
+        """The verdicts."""
+        request, stopped = self._request, None
+        try:
+            with until(request.deadline):
+                subjects = list(self._subjects())
+        except GaveUp as problem:
+            return not_compiled(request, DIAGRAMS, problem)
+        left_out = {**request.chosen.left_out, **left_out_of(request.chosen.states, subjects[-1].system)}
+        names = [name for name, one in self._asked.items() if name not in left_out and getattr(one, "is_plain", True)]
+        prover = Prover(subjects, names, request.memory, lambda sets, n: self._tell(WITH_SETS if sets else EXACTLY, n))
+        try:
+            with until(request.deadline):
+                for found in prover.findings():
+                    for verdict in self._proved(found, prover) if isinstance(found, Proved) else self._refuted(found):
+                        self._accept(verdict, prover)
+        except GaveUp as problem:
+            stopped = problem
+        is_interrupted = isinstance(stopped, Interrupted) and request.deadline.left != 0
+        late = f"out of time after {request.deadline.elapsed:.0f} s; give more with --seconds"
+        for name in prover.open:
+            why = prover.why.get(name, "")
+            why = why if stopped is None or name in prover.given_up() else str(stopped) if is_interrupted else late
+            self._verdicts[name] = self._judge.says(self._asked[name], Outcome.UNKNOWN, why)
+        order = dict.fromkeys([NO_MODEL_ERROR.name, *self._asked])
+        return Run(
+            request.model,
+            request.name,
+            shown_parameters(request.model),
+            tuple(self._verdicts[name] for name in order if name in self._verdicts),
+            notes=(*self._notes, f"{request.deadline.elapsed:.2f} s in all"),
+            interrupted=is_interrupted,
+            left_out=left_out,
+        )
+
+    def _subjects(self) -> Iterator[Subject]:
+        """The model for each encoding; the last is the model as the explorer has it."""
+        model, chosen = self._request.model, self._request.chosen
+        room = room_for(model) if model.counting else None
+        ways = [(True, room)] if any(links.order is Order.FIFO for links in model.networks.values()) else []
+        for has_sets, most in [*ways, *([(False, room)] if room else [])]:
+            try:
+                yield subject_of(model, chosen.states, _formulas(model, chosen), has_sets, most)
+            except Unsupported as problem:
+                self._notes.append(f"links are not taken for sets: {problem}")
+            except ModelMistake:  # larger types than the author's may not fit; a mistake of the model shows below
+                continue
+        yield subject_of(model, chosen.states, _formulas(model, chosen), False, None)
+
+    def _accept(self, verdict: Verdict, prover: Prover) -> None:
+        self._verdicts[verdict.property] = replace(verdict, seconds=self._request.deadline.elapsed)
+        prover.open = [name for name in prover.open if name != verdict.property]
+        if verdict.outcome is Outcome.MODEL_ERROR and verdict.property == NO_MODEL_ERROR.name:
+            prover.stop(STOPPED_AT_ERROR)
+        if self._request.tell is not None:
+            self._request.tell(verdict)
+
+    def _tell(self, doing: str, nodes: int) -> None:
+        request = self._request
+        if request.watcher is not None and (doing != self._doing or request.deadline.elapsed > self._told_at + _PAUSE):
+            self._doing, self._told_at = doing, request.deadline.elapsed
+            seconds = self._told_at
+            memory = nodes * BYTES_PER_NODE
+            request.watcher(Progress(request.title, 0, 0, 0, 0, memory, request.memory, 0, seconds, doing=doing))
+
+    def _refuted(self, found: Refuted) -> list[Verdict]:
+        trace = replay(self._request.model, found.initial, found.steps)
+        judge = replace(self._judge, scope=f"{self._judge.scope}, by decision diagrams")
+        if trace.fault is not None:
+            return [judge.failed(NO_MODEL_ERROR, trace.fault, trace)]
+        one = self._asked.get(found.name)
+        if not isinstance(one, Property) or one is NO_MODEL_ERROR:
+            raise ReplayError(f"{DIAGRAMS} reports a model error; the interpreter does not")
+        return [refuted(judge, one, trace)]
+
+    def _proved(self, found: Proved, prover: Prover) -> list[Verdict]:
+        subject, left = found.subject, self._request.deadline.left
+        names = [one.name for one in self._errors if one.name in prover.open and not subject.may_overflow]
+        names += found.proof.arguments
+        self._tell(CONFIRMS, 0)
+        script = Script(subject, found.proof)
+        seen = script.confirmed(Limits(CONFIRMATION if left is None else 0.9 * left, memory=self._request.memory >> 20))
+        if seen.refuted:
+            prover.why |= dict.fromkeys(names, f"a proof was found, but it fails when it is checked: {seen.refuted}")
+            return []
+        horizon = " and ".join(subject.system.horizon) if found.meets_horizon else ""
+        judge = replace(self._judge, scope=f"{self._judge.scope}, {_how(subject, seen)}", horizon=horizon)
+        self._notes.append(f"{', '.join(names)}: {_how(subject, seen)}")
+        if seen.stopped is not None:
+            self._notes.append(f"Z3 has confirmed {seen.proved} of {seen.count} obligations: {seen.stopped}")
+        if self._certificate is not None:
+            words = tuple(f"{name}={value}" for name, value in shown_parameters(self._request.model).items())
+            put_certificate(self._certificate, script.certificate(Origin(self._request.name, words, names[0])))
+            self._notes.append(f"the certificate is in {self._certificate}")
+        return [
+            judge.says(
+                self._asked[name], Outcome.HOLDS, vacuous=self._vacuous(found, name), certificate=self._certificate
+            )
+            for name in names
+        ]
+
+    def _vacuous(self, found: Proved, name: str) -> str | None:
+        one = self._asked[name]
+        if not isinstance(one, Property) or one is NO_MODEL_ERROR:
+            return None
+        if name in found.vacuous and one.scope is not Scope.ALWAYS:
+            return f"no {'quiescent' if one.scope is Scope.QUIESCENT else 'terminal'} state is reachable"
+        is_empty = next(of for of in found.subject.system.predicates if of.name == name).is_always_true
+        return one.lacking.what if is_empty and one.lacking is not None else None
+
+
+def _how(subject: Subject, seen: Confirmation) -> str:
+    """How far a proof goes, in words."""
+    sets = " with links as sets, which have no capacity" if subject.has_sets else ""
+    return f"by decision diagrams{sets}, {'confirmed' if seen.stopped is None else 'not wholly confirmed'} by Z3"
+
+
+def _formulas(model: Model, chosen: Chosen) -> dict[str, Formula]:
+    found = {}
+    for one, claim in chosen.temporal:
+        with mistakes_of(one):
+            found[one.name] = resolved(model, claim)
+    return found
+
+
+def checked_certificate(text: str, model: Model, origin: Origin, limits: Limits) -> CertificateCheck:
+    """Whether a certificate of this engine proves its property of a model."""
+    try:
+        proof, room, sizes = proof_in(text)
+        model = resized(model, sizes) if sizes else model
+        chosen = choose(model, [origin.property])
+        if chosen.left_out or not all(one.is_plain for one in chosen.states):
+            return CertificateCheck(False, f"{origin.property} is not proved so of this configuration")
+        subject = subject_of(model, chosen.states, _formulas(model, chosen), bool(proof.alphabets), room)
+    except (NotSmtLib, Unsupported) as problem:
+        return CertificateCheck(False, f"the certificate cannot be read: {problem}")
+    if subject.refused or (chosen.errors and subject.may_overflow):
+        return CertificateCheck(False, f"such a proof does not show {origin.property}")
+    with until(limits):
+        return verify(text, subject, proof, limits)

@@ -1,0 +1,41 @@
+"""The engine ``bdd``: proofs with decision diagrams, for configurations whose states are too many to be listed."""
+
+from __future__ import annotations
+
+from importlib.util import find_spec
+
+from conclave.base.errors import UsageError
+from conclave.checking.engine import Engine
+from conclave.checking.engines.symbolic import CERTIFICATE
+from conclave.runs.request import Request
+from conclave.runs.verdict import Run
+
+DIAGRAMS = "bdd"
+WITH_SETS, EXACTLY, CONFIRMS = "decision diagrams, links as sets", "decision diagrams, exact", "Z3 confirms a proof"
+"""What the engine says that it is at."""
+
+
+def has_diagrams() -> bool:
+    """Whether OxiDD is installed: it has no wheel for some platforms."""
+    return find_spec("oxidd") is not None
+
+
+def demand_diagrams() -> None:
+    """Raise ``UsageError`` unless OxiDD is installed."""
+    if not has_diagrams():
+        raise UsageError("decision diagrams need the package oxidd: pip install oxidd (without a wheel, it needs Rust)")
+
+
+class DiagramEngine(Engine):
+    """Finds an invariant and ranking functions, which Z3 confirms."""
+
+    name = DIAGRAMS
+    does = "decision diagrams, with links as sets or exactly: proves properties of states and of runs, without lemmas"
+    options = (CERTIFICATE,)
+    proves = True
+
+    def answer(self, request: Request) -> Run:
+        demand_diagrams()
+        from conclave.checking.diagram_verdicts import DiagramRun
+
+        return DiagramRun(request, request.option(CERTIFICATE)).answer()

@@ -1,0 +1,111 @@
+"""Decision diagrams say what the explorer says, or nothing."""
+
+from __future__ import annotations
+
+from collections import Counter
+from dataclasses import replace
+from random import Random
+
+import pytest
+
+from conclave.base.deadline import Deadline
+from conclave.base.errors import ModelMistake
+from conclave.bdd.claims import about_states
+from conclave.bdd.confirm import Script
+from conclave.bdd.prover import Proved, Prover
+from conclave.bdd.subject import Subject
+from conclave.checking.engine import ask
+from conclave.checking.find_model import find_model, mistakes
+from conclave.compiler.compile import compile_model
+from conclave.language.parameter_words import parameters_of_call
+from conclave.language.properties import NO_MODEL_ERROR, Scope
+from conclave.runs.replay import replay
+from conclave.runs.request import Request
+from conclave.runs.verdict import Outcome
+from conclave.smt.limits import Limits
+from tests.bdd.protocols import protocol
+from tests.models.caught import CAUGHT
+from tests.random_cases import is_full, large, some
+from tests.random_models import model_of
+from tests.smt.breadth_first import explore, never_at, verdict
+
+MEMORY = 1 << 30
+
+
+def compare_protocol(seed: int) -> Counter[str]:
+    """How often what was said of the properties of a random protocol."""
+    made, said = protocol(seed), Counter[str]()
+    request = Request(made.model(), memory=MEMORY, threads=1, options={"exhaustive": True}, most_states=20_000)
+    truth = ask(request)
+    if any(one.outcome in (Outcome.MODEL_ERROR, Outcome.UNKNOWN) for one in truth.verdicts):
+        return said
+    for one in ask(replace(request, options={}), "bdd").verdicts:
+        real = truth.verdict(one.property)
+        assert "when it is checked" not in one.reason, f"seed {seed}: {one.reason}\n{made}"
+        assert one.outcome in (real.outcome, Outcome.UNKNOWN), f"seed {seed}: {one.property}\n{made}"
+        if one.trace is not None:
+            assert real.trace is not None and len(one.trace) == len(real.trace), f"seed {seed}\n{made}"
+        kind = "runs" if one.property.startswith("claim") else "states"
+        how = " by sets" if "as sets" in one.scope else ""
+        said[f"{kind} {real.outcome.value}: {one.outcome.value}{how}"] += 1
+    return said
+
+
+@pytest.mark.parametrize("first", [0, *map(large, range(10, 300, 10))])
+def test_random_protocols(first: int) -> None:
+    said = sum(map(compare_protocol, range(first, first + 10)), Counter())
+    assert said["runs holds: holds by sets"] and said["runs violated: unknown"], said
+
+
+def compare_model(seed: int) -> Counter[Outcome]:
+    """The same for a random model of the whole language, in the exact encoding."""
+    made, rng, said = model_of(seed, 1), Random(seed), Counter[Outcome]()
+    try:
+        system = compile_model(made.model(), made.predicates)
+        reached = explore(system, 200) if system.initial_is_enumerable and system.labels < 200 else None
+    except (ModelMistake, ValueError):
+        return said
+    if reached is None:
+        return said
+    predicates = [*system.predicates[:2], never_at(system, rng.choice(list(reached.distance)))]
+    for predicate in predicates:
+        scope = rng.choice(list(Scope))
+        outcome, length = verdict(system, reached, predicate, scope)
+        subject = Subject(
+            system, {"it": about_states(replace(predicate, name="it"), scope)}, {}, False, None, frozenset()
+        )
+        found = next(Prover([subject], ["it"], MEMORY, lambda *_: None).findings())
+        assert isinstance(found, Proved) == (outcome is Outcome.HOLDS), f"seed {seed}\n{made}"
+        if isinstance(found, Proved):
+            seen = Script(subject, found.proof).confirmed(Limits())
+            assert seen.proved == seen.count, f"seed {seed}: {seen}\n{made}"
+        else:
+            trace = replay(system.model, found.initial, found.steps)
+            assert (trace.fault is not None) == (found.name == NO_MODEL_ERROR.name)
+            assert trace.fault is not None or outcome is not Outcome.VIOLATED or len(trace) == length
+        said[outcome] += 1
+    return said
+
+
+@pytest.mark.parametrize("first", [0, *map(large, range(15, 300, 15))])
+def test_random_models_of_the_whole_language(first: int) -> None:
+    assert len(sum(map(compare_model, range(first, first + 15)), Counter())) > 1
+
+
+def is_proved(model, name: str) -> bool:
+    run = ask(Request(model, "model", [name], MEMORY, Deadline(20 if is_full else 2)), "bdd")
+    return run.verdict(name).outcome is Outcome.HOLDS
+
+
+@pytest.mark.parametrize(
+    "catch", some([one for family in CAUGHT.values() for one in family], 3), ids=lambda c: c.mutant.__name__
+)
+def test_no_seeded_mistake_is_proved(catch) -> None:
+    assert not is_proved(catch.model(), catch.violates)
+
+
+@pytest.mark.full
+@pytest.mark.parametrize("name", mistakes())
+def test_no_shipped_mistake_is_proved(name: str) -> None:
+    mistake = find_model(name)
+    assert not is_proved(mistake(**parameters_of_call(mistake, mistake.where)), mistake.shows)

@@ -1,0 +1,115 @@
+"""Z3 accepts a true proof, and none that was tampered with; neither an encoding that lacks a step of the model."""
+
+from __future__ import annotations
+
+import json
+from dataclasses import replace
+from functools import cache
+
+import pytest
+
+from conclave.bdd import encoding, queues
+from conclave.bdd.confirm import Script
+from conclave.bdd.proof import Diagram
+from conclave.bdd.prover import Proved, Prover
+from conclave.bdd.subject import subject_of
+from conclave.checking.certificates import check_certificate
+from conclave.checking.engine import ask
+from conclave.liveness.resolve import resolved
+from conclave.models.bully import Bully
+from conclave.runs.choose import choose
+from conclave.runs.request import Request
+from conclave.smt.limits import Limits
+
+
+@cache
+def proved() -> Proved:
+    model = Bully(n=2, crashes=1)
+    chosen = choose(model, ["uniqueness", "recovery"])
+    runs = {one.name: resolved(model, claim) for one, claim in chosen.temporal}
+    subject = subject_of(model, chosen.states, runs, True, None)
+    found = next(Prover([subject], list(subject.claims), 1 << 28, lambda *_: None).findings())
+    assert isinstance(found, Proved) and len(found.proof.arguments) == 2
+    return found
+
+
+def refuted(**changes) -> str:
+    return Script(proved().subject, replace(proved().proof, **changes)).confirmed(Limits()).refuted
+
+
+def with_ranks(ranks) -> str:
+    (argument,) = proved().proof.arguments["recovery"]
+    return refuted(arguments={"recovery": [replace(argument, ranks=tuple(ranks))]})
+
+
+def test_the_proof_is_confirmed() -> None:
+    assert refuted() == ""
+
+
+def test_an_invariant_that_is_too_large_or_too_small_is_not() -> None:
+    assert refuted(invariant=Diagram((), 1))
+    nodes = proved().proof.invariant.nodes
+    for k in range(0, len(nodes), len(nodes) // 4):
+        cut = (*nodes[:k], (*nodes[k][:2], 0, 0), *nodes[k + 1 :])
+        assert refuted(invariant=replace(proved().proof.invariant, nodes=cut))
+
+
+def test_ranks_that_are_missing_or_out_of_order_are_not() -> None:
+    ranks = proved().proof.arguments["recovery"][0].ranks
+    assert "lowers a rank" in with_ranks(ranks[:-1])
+    assert "lowers a rank" in with_ranks(reversed(ranks))
+
+
+def test_a_message_that_is_left_out_is_missed() -> None:
+    alphabets = {name: messages[1:] for name, messages in proved().proof.alphabets.items()}
+    assert refuted(alphabets=alphabets, invariant=Diagram((), 1), arguments={})
+
+
+def forgets_copies(self, about, queue):
+    head = self._known_head(about)
+    return queues.Members(queue.cell, {key: entry for key, entry in queue.entries.items() if entry[1] is not head})
+
+
+@pytest.mark.parametrize(
+    ("where", "name", "wrong"),
+    [
+        (queues.Lowering, "_without_head", forgets_copies),
+        (encoding, "contains", lambda terms, entries, message: terms.false),
+        (queues, "some", lambda terms, queue: terms.false),
+    ],
+)
+def test_a_wrong_abstraction_is_found_by_the_solver(where, name, wrong, monkeypatch) -> None:
+    proved()
+    monkeypatch.setattr(where, name, wrong)
+    assert refuted().startswith("the encoding has")
+
+
+def test_a_certificate_is_accepted_as_it_was_written_alone(tmp_path) -> None:
+    file = tmp_path / "proof.smt2"
+    run = ask(Request(Bully(n=2, crashes=1), "bully", ["recovery"], options={"certificate": file}), "bdd")
+    assert run.verdict("recovery").certificate == file
+    text = file.read_text()
+    assert check_certificate(file)[1].accepted
+    line = next(line for line in text.splitlines() if line.startswith("; proof: "))
+    data = json.loads(line.removeprefix("; proof: "))
+    data["arguments"]["recovery"][0]["ranks"].pop()
+    for forged in (
+        text.replace("crashes=1", "crashes=1 restarts=1"),
+        text.replace("property: recovery", "property: termination"),
+        text.replace("property: recovery", "property: no model error"),
+        text.replace(line, f"; proof: {json.dumps(data)}"),
+        text.replace(line, line[:200]),
+        text + "(push 1)(assert true)(check-sat)(pop 1)",
+    ):
+        file.write_text(forged)
+        assert not check_certificate(file)[1].accepted
+
+
+def test_another_solver_answers_unsat_throughout() -> None:
+    from conclave.smt.certificate import Origin
+    from conclave.smt.certificate_check import second_word
+    from conclave.smt.smtlib import commands
+
+    pytest.importorskip("cvc5")
+    text = Script(proved().subject, proved().proof).certificate(Origin("bully", (), "recovery"))
+    assert "cvc5" in (found := second_word(list(commands(text)), 0, Limits())).reason and found.accepted

@@ -1,0 +1,124 @@
+"""What ``--engine bdd`` says, and what it does not claim."""
+
+from __future__ import annotations
+
+import subprocess
+import sys
+
+import pytest
+
+from conclave import Model
+from conclave.bdd.attempt import Attempt
+from conclave.bdd.encoding import Encoding
+from conclave.checking import diagram_verdicts
+from conclave.checking.engine import ask
+from conclave.checking.find_model import find_model
+from conclave.compiler.compile import compile_model
+from conclave.models.bully import Bully
+from conclave.runs.request import Request
+from conclave.runs.verdict import Outcome
+from tests.random_cases import large
+
+
+def run_of(model: Model, *names: str):
+    return ask(Request(model, "model", names, 1 << 30), "bdd")
+
+
+@pytest.mark.parametrize(
+    ("name", "parameters"), [("bully", {"n": 3}), ("chang-roberts", {"n": 4, "crashes": 1}), large("raft", {"n": 3})]
+)
+def test_the_exact_encoding_has_the_states_of_the_explorer(name, parameters) -> None:
+    model = find_model(name)(**parameters)
+    attempt = Attempt(Encoding(compile_model(model), False), False, 1 << 24, lambda: None)
+    list(attempt.search.search())
+    bits = attempt.search.diagrams.manager.num_vars()
+    count = attempt.search.states.sat_count(bits) >> bits - sum(one.width for one in attempt.encoding.state)
+    assert count == ask(Request(model, options={"exhaustive": True})).figures.states
+
+
+@pytest.mark.parametrize("n", [3, large(4), large(5)])
+def test_bully_with_a_crash(n: int) -> None:
+    """For four nodes, the explorer says the same of 214 312 819 states."""
+    run = run_of(Bully(n=n, crashes=1), "uniqueness", "agreement", "termination", "recovery", "no dead end")
+    assert run.holds and run.figures is None
+    assert all(one.scope.endswith("which have no capacity, confirmed by Z3") for one in run.verdicts)
+
+
+class RightUpToFour(Bully):
+    """The lowest node forgets the fifth."""
+
+    def is_above(self, j: int, i: int) -> bool:
+        return j > i and (i, j) != (0, 4)
+
+
+@pytest.mark.full
+def test_what_is_wrong_with_five_nodes_alone_is_not_proved() -> None:
+    from conclave.base.deadline import Deadline
+
+    assert run_of(RightUpToFour(n=4), "agreement").holds
+    run = ask(Request(RightUpToFour(n=5), "model", ["agreement"], deadline=Deadline(30)), "bdd")
+    assert run.verdict("agreement").outcome is not Outcome.HOLDS
+
+
+def piling(capacity: dict, is_many: str) -> type[Model]:
+    from tests.random_models import RandomModel
+
+    source = f"""
+from conclave import *
+
+class M(Model):
+    sent = Var(Range(12))
+    net = Network(Range(2), carries=Bool, **{capacity})
+
+    @rule
+    def send(self):
+        when(self.sent < 11)
+        self.sent += 1
+        self.net.send(0, 1, True)
+
+    @receive(net)
+    def on_message(self, i, sender, message):
+        pass
+
+    @invariant
+    def few(self):
+        return not ({is_many})
+"""
+    return RandomModel(source, ()).model_class
+
+
+@pytest.mark.parametrize(
+    "is_many",
+    [
+        "self.net.count(0, 1) > 10",
+        "sum(1 for m in self.net.between(0, 1) if m) > 10",
+        "len(self.net.between(0, 1)) + self.sent == 22",
+        "sum(1 for _ in self.net.between(0, 1)) % 12 == 11",
+    ],
+)
+def test_a_link_without_a_capacity_may_hold_more_than_it_was_compiled_for(is_many: str) -> None:
+    assert run_of(piling({}, is_many)(), "few").verdict("few").outcome is Outcome.VIOLATED
+
+
+def test_no_model_error_is_claimed_as_far_as_it_was_checked() -> None:
+    said = {room: run_of(piling((room and {"capacity": room}) or {}, "self.sent > 11")()) for room in (0, 10, 11)}
+    outcomes = {room: run.verdict("no model error").outcome for room, run in said.items()}
+    assert outcomes == {0: Outcome.HOLDS, 10: Outcome.MODEL_ERROR, 11: Outcome.HOLDS}
+    assert "no capacity" in said[10].verdict("few").scope
+
+
+def test_a_proof_that_z3_has_no_time_for_says_so(monkeypatch) -> None:
+    monkeypatch.setattr(diagram_verdicts, "CONFIRMATION", 0.0)
+    run = run_of(Bully(n=2), "uniqueness")
+    assert run.verdict("uniqueness").scope.endswith("not wholly confirmed by Z3")
+    assert any(note.startswith("Z3 has confirmed 0 of") for note in run.notes)
+
+
+def test_too_little_memory_is_no_verdict() -> None:
+    verdict = ask(Request(Bully(n=4, crashes=1), "model", ["uniqueness"], 1 << 16), "bdd").verdict("uniqueness")
+    assert verdict.outcome is Outcome.UNKNOWN and "--memory" in verdict.reason
+
+
+def test_a_small_run_does_not_import_the_library() -> None:
+    code = "import sys, conclave; conclave.check('bully', n=2); print('oxidd' in sys.modules)"
+    assert subprocess.check_output([sys.executable, "-c", code], text=True).strip() == "False"
