@@ -26,6 +26,7 @@ from conclave.base.parent import end_with_parent
 from conclave.checking.engine import ask
 from conclave.checking.find_model import loaded_from, models_in_file
 from conclave.language.model import Model
+from conclave.runs.progress import Progress
 from conclave.runs.request import Request
 from conclave.runs.verdict import Outcome, Verdict
 
@@ -54,10 +55,15 @@ class Found:
 class Companion:
     """Asks an engine what another one is being asked. ``hear`` is told of each answer, in a thread.
 
-    memory: bytes that its process may take.
+    memory: bytes that its process may take. is_eager: it begins at once, and never gives way. doing: what it has last
+    said that it is at, if it counts no states. left_out: the properties that it has not asked, once it has ended.
     """
 
-    def __init__(self, request: Request, engine: str, memory: int, hear: Callable[[Found], None]) -> None:
+    def __init__(
+        self, request: Request, engine: str, memory: int, hear: Callable[[Found], None], is_eager: bool = False
+    ) -> None:
+        self.doing, self.left_out = "", frozenset[str]()
+        self._is_eager = is_eager
         self._request = request
         self._engine = engine
         self._memory = memory
@@ -69,9 +75,9 @@ class Companion:
         self._thread.start()
 
     def _listen(self) -> None:
-        if self._is_over.wait(HEAD_START):
+        if self._is_over.wait(0 if self._is_eager else HEAD_START):
             return
-        question = question_of(self._request, self._engine, self._memory)
+        question = question_of(self._request, self._engine, self._memory, self._is_eager)
         if question is None:
             return
         with suppress(EOFError, OSError, pickle.UnpicklingError):  # it has ended, or was ended in the middle of a word
@@ -84,7 +90,18 @@ class Companion:
                 process.stdin.write(question)
                 process.stdin.flush()
                 while True:
-                    self._hear(pickle.load(process.stdout))
+                    said = pickle.load(process.stdout)
+                    if isinstance(said, Found):
+                        self._hear(said)
+                    elif isinstance(said, str):
+                        self.doing = said
+                    else:
+                        self.left_out = said
+
+    @property
+    def has_ended(self) -> bool:
+        """Whether it has nothing more to say."""
+        return not self._thread.is_alive()
 
     def stop(self) -> None:
         """End its process."""
@@ -115,12 +132,12 @@ def begin() -> subprocess.Popen[bytes]:
     )
 
 
-def question_of(request: Request, engine: str, memory: int) -> bytes | None:
+def question_of(request: Request, engine: str, memory: int, is_eager: bool = False) -> bytes | None:
     """What such a process is told; None where it could not find the model."""
     kind = type(request.model)
     if kind.__module__ == "__main__":
         return None
-    place = _Place(os.getpid(), memory, loaded_from(kind))
+    place = _Place(os.getpid(), memory, loaded_from(kind), is_eager)
     left = request.deadline.left
     try:
         parameters, properties = request.model.parameters, tuple(request.properties)
@@ -137,6 +154,7 @@ class _Place:
     parent: int
     memory: int
     texts: Mapping[Path, bytes | None]
+    is_eager: bool
 
 
 @dataclass(frozen=True)
@@ -156,10 +174,11 @@ class _Question:
 def work() -> None:
     """What the process does."""
     signal.signal(signal.SIGINT, signal.SIG_IGN)  # Ctrl-C is for the parent, which ends this process
-    _give_way_later()
     answers = os.fdopen(os.dup(sys.stdout.fileno()), "wb")
     os.dup2(sys.stderr.fileno(), sys.stdout.fileno())  # where what a model prints goes
     place: _Place = pickle.load(sys.stdin.buffer)
+    if not place.is_eager:
+        _give_way_later()
     end_with_parent(place.parent, place.memory)
     if place.texts:
         models_in_file(next(iter(place.texts)))
@@ -172,15 +191,24 @@ def work() -> None:
     CadicalSolver.may_move = False
     has_same_text = bool(place.texts) or asked.kind.__module__.startswith("conclave.")
 
-    def tell(verdict: Verdict) -> None:
-        if verdict.trace is None and not has_same_text:
-            return  # a violation is replayed by the parent; this could be about another text than the parent has loaded
-        pickle.dump(Found(verdict.property, verdict.outcome, to_bytes(verdict)), answers)
+    def say(what: Found | str | frozenset[str]) -> None:
+        pickle.dump(what, answers)
         answers.flush()
+
+    def tell(verdict: Verdict) -> None:
+        # A violation is replayed by the parent; a proof could be about another text than the parent has loaded.
+        if verdict.trace is not None or has_same_text:
+            say(Found(verdict.property, verdict.outcome, to_bytes(verdict)))
+
+    def watch(progress: Progress) -> None:
+        if progress.doing:
+            say(progress.doing)
 
     model = asked.kind(**asked.parameters)
     request = Request(model, asked.name, asked.properties, asked.memory, Deadline(asked.seconds), options=asked.options)
-    ask(replace(request, tell=tell, finds_sizes=False), asked.engine)
+    run = ask(replace(request, tell=tell, watcher=watch, finds_sizes=False), asked.engine)
+    if run.left_out:
+        say(frozenset(run.left_out))
 
 
 def _give_way_later() -> None:

@@ -1,26 +1,31 @@
-"""What people get who choose no engine: the explorer, and bounded search beside it if that takes some seconds.
+"""What people get who choose no engine: the explorer, and other engines beside it if that takes some seconds.
 
-Where the states can be enumerated, nothing is faster than to enumerate them, and every property is decided. Where they
-are too many, a violation may still be found far from the beginning, since rounds hold many steps (``smt/rounds.py``),
-and induction may prove a property.
-So the explorer begins, and has all cores and all memory; most questions are answered before there is a second process.
-The search ends when each property has been decided by one of the two. It never says less than the explorer alone.
+Where the states can be enumerated, nothing is faster than to enumerate them, and every property is decided. So the
+explorer begins, and has all cores and all memory; most questions are answered before there is a second process. Then
+bounded search and induction join it: rounds hold many steps (``smt/rounds.py``). If the explorer is far from its end,
+decision diagrams and random runs get turns, too (``later_turns.py``). The search ends when each property has been
+decided by one of them, or when what is left needs more states than will fit.
 """
 
 from __future__ import annotations
 
+import time
 from dataclasses import replace
+from functools import partial
 
-from conclave.base.deadline import Deadline, GaveUp, end_alarm
+from conclave.base.deadline import Deadline, GaveUp, end_alarm, keep_going
 from conclave.base.errors import ConclaveError
 from conclave.checking.companion import LEAST_MEMORY, Companion, Found, has_room
 from conclave.checking.engine import AUTO, EXPLORER, Engine, ask, engines
+from conclave.checking.engines.bdd import DIAGRAMS
 from conclave.checking.engines.explorer import ExplorerEngine
 from conclave.checking.engines.symbolic import TRY_PROOFS, BoundedSearchEngine
+from conclave.checking.later_turns import LaterTurns
 from conclave.checking.unknown_verdicts import STOPPED_AT_ERROR, nothing_known
 from conclave.compiler.feasible import too_many_initial
 from conclave.language.properties import NO_MODEL_ERROR, Scope
 from conclave.runs.choose import state_properties
+from conclave.runs.environment import scope_in_words
 from conclave.runs.progress import Progress
 from conclave.runs.request import Request
 from conclave.runs.verdict import Outcome, Run, Verdict
@@ -29,15 +34,21 @@ from conclave.smt.effort import BOUNDED, INDUCTION
 SECONDS = 60.0
 """The time for the solvers where there is nothing to explore, unless the user says how much there is."""
 ENDED = "the search ended when all that was asked was decided; add --exhaustive to search on"
+TOO_MANY = (
+    "it needs all states, and these will probably not fit into memory; add --exhaustive to search on, with --disk DIR "
+    "if need be"
+)
 SHARE = 4
 """Bounded search may take one part in so many of the memory, as long as the explorer does not need it."""
+_LOOK = 0.1
+"""Seconds between two looks of an explorer that waits."""
 
 
 class AutoEngine(Engine):
-    """Asks the two; a note names what bounded search has decided."""
+    """Asks them; a note names what others than the explorer have decided."""
 
     name = AUTO
-    does = "the explorer, and bmc beside it if that takes some seconds (the default)"
+    does = "the explorer, and bmc, bdd and simulate beside it if that takes long (the default)"
     options = ExplorerEngine.options
 
     def answer(self, request: Request) -> Run:
@@ -67,20 +78,22 @@ def _by_solvers_alone(request: Request, problem: str) -> Run:
 
 
 class SideBySide:
-    """One question, put to the explorer and to bounded search."""
+    """One question, put to the explorer and to the engines beside it."""
 
     def __init__(self, request: Request) -> None:
         deadline = Deadline(request.deadline.seconds, request.deadline.started)
         self._request = request
         self._explored = replace(request, deadline=deadline, watcher=self._watch)
         self._near: tuple[str, ...] = ()
-        self._found: dict[str, Found] = {}
-        self._deep: dict[str, Verdict | None] = {}
+        self._found: list[Found] = []
+        self._deep: list[Verdict | None] = []
+        self._why_ended = ENDED
+        self._later = LaterTurns(request, self._hear)
         self._memory = request.memory // SHARE
         self._companion = Companion(_with_proofs(request), BOUNDED, self._memory, self._hear)
 
     def answer(self, explorer: Engine) -> Run:
-        """What the two have found out."""
+        """What they have found out."""
         try:
             run = explorer.answer(self._explored)
             if self._request.deadline.left == 0:
@@ -93,13 +106,14 @@ class SideBySide:
             run = nothing_known(self._request, EXPLORER, why)
         finally:
             self._companion.stop()
+            self._later.stop()
         return self._together(run)
 
     # While they are at work.
 
     def _hear(self, found: Found) -> None:
-        """An answer of bounded search has come, in a thread."""
-        self._found[found.property] = found
+        """An answer of another engine has come, in a thread."""
+        self._found.append(found)
         self._end_if_decided()
 
     def _watch(self, progress: Progress) -> None:
@@ -107,6 +121,17 @@ class SideBySide:
         if progress.memory > progress.limit - self._memory:
             self._companion.stop()
         self._near = progress.violated
+        self._pass_on(progress)
+        while self._later.go_first(progress) and self._explored.deadline.left != 0:
+            time.sleep(_LOOK)
+            try:
+                keep_going()
+            except GaveUp:  # the explorer finds that out, too, and says how far it has come
+                return
+            self._pass_on(replace(progress, seconds=self._request.deadline.elapsed, doing=self._later.doing, memory=0))
+
+    def _pass_on(self, progress: Progress) -> None:
+        self._later.watch(progress)
         self._end_if_decided()
         deep = [one.property for one in self._verdicts() if one.outcome is Outcome.VIOLATED]
         if self._request.watcher is not None:
@@ -114,39 +139,54 @@ class SideBySide:
             self._request.watcher(replace(progress, violated=violated))
 
     def _end_if_decided(self) -> None:
-        chosen, found = self._explored.chosen, dict(self._found)
+        chosen, found = self._explored.chosen, {one.property: one for one in list(self._found)}
         asked = {one.name for one in chosen.states} | {one.name for one, _ in chosen.temporal}
         if chosen.errors:
             asked.add(NO_MODEL_ERROR.name)
         is_wrong = any(one.outcome is Outcome.MODEL_ERROR for one in found.values())
         if asked <= {*self._near}:
             return  # the explorer ends by itself, when it knows the clearest counterexample
-        if is_wrong or asked <= found.keys() | {*self._near}:
+        left = asked - found.keys() - {*self._near} - self._later.left_out
+        of_runs = {one.name for one, _ in chosen.temporal} if self._later.are_over else set()
+        needs_all = bool(found or of_runs) and left <= {NO_MODEL_ERROR.name, *of_runs} and self._later.will_not_fit()
+        if is_wrong or not left or needs_all:
+            self._why_ended = TOO_MANY if left and not is_wrong else ENDED
             self._explored.deadline.seconds = 0.0
 
     def _verdicts(self) -> list[Verdict]:
-        """What bounded search has said; whoever wants to hear of violations at once does."""
-        for name, found in list(self._found.items()):
-            if name not in self._deep:
-                verdict = self._deep[name] = self._companion.verdict(found)
-                if verdict is not None and verdict.outcome is Outcome.VIOLATED and self._request.tell is not None:
-                    self._request.tell(verdict)
-        return [verdict for verdict in self._deep.values() if verdict is not None]
+        """What the other engines have said; whoever wants to hear of violations at once does."""
+        for found in self._found[len(self._deep) :]:
+            verdict = self._companion.verdict(found)
+            is_new = all(one is None or one.property != found.property for one in self._deep)
+            self._deep.append(verdict)
+            if is_new and verdict is not None and verdict.outcome is Outcome.VIOLATED and self._request.tell:
+                self._request.tell(verdict)
+        return [verdict for verdict in self._deep if verdict is not None]
 
     # At the end.
 
     def _together(self, run: Run) -> Run:
         from conclave.checking.suites.cross_check import contradictions
 
-        deep = {one.property: one for one in map(_about_errors, self._verdicts())}
-        missed = [one.property for one in deep.values() if _is_missed(run, one)]
-        for name in [*(clash.property for clash in contradictions(run, [*deep.values()])), *missed]:
-            raise ConclaveError(f"{EXPLORER} and {deep[name].engine} contradict each other about {name}")
+        said = list(map(_about_errors, self._verdicts()))
+        if any(one.overflow is not None for one in (*run.verdicts, *said)):  # diagrams may pass over a full link
+            said = [one for one in said if one.engine != DIAGRAMS or one.outcome is not Outcome.HOLDS]
+        for clash in contradictions(run, said):
+            raise ConclaveError(
+                f"{clash.one.engine} and {clash.other.engine} contradict each other about {clash.property}"
+            )
+        for one in filter(partial(_is_missed, run), said):
+            raise ConclaveError(f"{EXPLORER} and {one.engine} contradict each other about {one.property}")
+        deep = {one.property: one for one in sorted(said, key=lambda one: -len(one.trace or ()))}
         decided = [one.property for one in run.verdicts if one.outcome is Outcome.UNKNOWN and one.property in deep]
-        if not decided:
-            return run
         is_ended = self._explored.deadline.seconds != self._request.deadline.seconds
-        why = STOPPED_AT_ERROR if NO_MODEL_ERROR.name in decided else ENDED
+        if not decided and self._why_ended == ENDED:
+            return run
+        why = (
+            STOPPED_AT_ERROR
+            if NO_MODEL_ERROR.name in decided and deep[NO_MODEL_ERROR.name].trace is not None
+            else self._why_ended
+        )
         verdicts = (
             deep[one.property]
             if one.property in decided
@@ -155,12 +195,18 @@ class SideBySide:
             else one
             for one in run.verdicts
         )
-        notes = (
-            f"{' and '.join(name for name in decided if deep[name].engine == engine)}: "
-            f"decided by {engine}, which searched beside the explorer"
-            for engine in dict.fromkeys(deep[name].engine for name in decided)
-        )
+        by_whom: dict[str, list[str]] = {}
+        for name in decided:
+            by_whom.setdefault(_decided_by(run, deep[name]), []).append(name)
+        notes = (f"{', '.join(names)}: {who}" for who, names in by_whom.items())
         return replace(run, verdicts=tuple(verdicts), notes=(*run.notes, *notes))
+
+
+def _decided_by(run: Run, verdict: Verdict) -> str:
+    """Who has decided a property; of a proof with diagrams also how far it goes."""
+    who = f"decided by {verdict.engine}, which searched beside the explorer"
+    how = verdict.scope.removeprefix(scope_in_words(run.model)).removeprefix(", ")
+    return f"{who}: {how}" if verdict.engine == DIAGRAMS and verdict.outcome is Outcome.HOLDS else who
 
 
 def _about_errors(verdict: Verdict) -> Verdict:
