@@ -13,6 +13,10 @@ their own (``models/mistakes/raft_members.py``).
 With joint consensus any change is possible. An entry with both sets of members comes first. Until it is committed, and
 followed by one with the new set alone, every decision takes a majority of each.
 
+By default only members stand for election. A leader that has removed itself and loses its term before that is committed
+then has the longest log and does not stand, so that nobody may ever be elected again: *no dead end* and *progress* are
+unknown. With ``removed_stand`` such a node stands, and they hold.
+
 What is left out: as in ``raft_log``; a new member gets the log while it is a member, or before that as a learner.
 """
 
@@ -36,8 +40,19 @@ from conclave import (
     temporal,
     when,
 )
+from conclave.language.additions import added
 from conclave.language.rules import RuleKind
 from conclave.models.raft_log import RaftLog, Role
+
+
+def is_majority_up(m: Election, members: Set[int]) -> bool:
+    """Whether more than half of these nodes are up, one of which has links to the others."""
+    return any(
+        i in members
+        and m.alive[i]
+        and 2 * sum(j in members and m.alive[j] and m.are_linked(i, j) for j in m.Node) > len(members)
+        for i in m.Node
+    )
 
 
 class RaftMembers(RaftLog):
@@ -46,6 +61,8 @@ class RaftMembers(RaftLog):
     members = Param(3, "nodes that are members at first", least=1)
     lease = Param(True, "whether a node that hears from a leader ignores vote requests")
     learners = Param(False, "whether the leader sends the log to all other nodes, too")
+    removed_stand = Param(False, "whether a node that is no member stands while it has entries that others lack")
+    __has_removed_stand__ = added("removed_stand")
 
     from_clients = ("write", "change")
 
@@ -103,12 +120,17 @@ class RaftMembers(RaftLog):
         return 2 * len(nodes & members) > len(members)
 
     def stand(self, i: int) -> None:
-        when(i in self.members_of(i))
+        when(i in self.members_of(i) or (self.__has_removed_stand__ and self.removed_stand and len(self.log[i]) > 0))
         super().stand(i)
 
     def talks(self, i: int, j: int) -> bool:
         """A node speaks to the members that it knows of, and to learners."""
         return (j in self.members_of(i) or self.learners) and super().talks(i, j)
+
+    def can_elect(self) -> bool:
+        """Whether a majority of the members is up, whichever live node one asks who they are."""
+        live = any(self.alive[i] for i in self.Node)
+        return live and all(is_majority_up(self, self.members_of(i)) for i in self.Node if self.alive[i])
 
     def leads(self, i: int) -> bool:
         """Whether node i leads."""
@@ -116,9 +138,10 @@ class RaftMembers(RaftLog):
 
     @temporal(otherwise="leaders come and go forever")
     def lasting_leader(self) -> Formula:
-        """When faults and requests of clients have stopped, one node eventually leads permanently."""
+        """When faults and requests of clients have stopped, one node eventually leads whenever one can be elected."""
         faults = (rule.name for rule in self.rules if rule.kind is RuleKind.FAULT)
-        lasting = (eventually_always(atom(RaftMembers.leads, arguments=(i,))) for i in self.Node)
+        excused = ~atom(type(self).can_elect)
+        lasting = (eventually_always(atom(RaftMembers.leads, arguments=(i,)) | excused) for i in self.Node)
         return implies(eventually_always(~step(*faults, *self.from_clients)), reduce(or_, lasting))
 
 
@@ -182,3 +205,6 @@ class RaftJoint(RaftMembers):
 
     def talks(self, i: int, j: int) -> bool:
         return (j in self.old_of(i) and RaftLog.talks(self, i, j)) or super().talks(i, j)
+
+    def can_elect(self) -> bool:
+        return super().can_elect() and all(is_majority_up(self, self.old_of(i)) for i in self.Node if self.alive[i])

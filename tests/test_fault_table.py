@@ -86,6 +86,8 @@ def answer(one: Configuration, name: str) -> str:
     """``✓``, ``✗ 4`` with the length of the counterexample if the suite has it, or ``–`` if it is not checked."""
     if one.expected(name) is Outcome.VIOLATED:
         return f"✗ {one.counterexamples.get(name, '')}".rstrip()
+    if one.expected(name) is Outcome.UNKNOWN:
+        return "?"
     _, left_out = asked(one.suite, one.name)
     is_vacuous = name in one.vacuous or (name == "no dead leader" and "crashes" not in one.parameters)
     return "–" if name in left_out or is_vacuous else "✓"
@@ -95,8 +97,9 @@ def summary(one: Configuration) -> str:
     """What breaks, in a cell; the title of its link is the command."""
     broken = {name: answer(one, name) for name in one.expect}
     named = [name for name in broken if name in SUMMARY] or [*broken]
-    words = ", ".join(f"{name}{broken[name].removeprefix('✗')}" for name in named)
-    return f'[{f"✗ {words}" if words else "✓"}](#{one.model} "{command(one)}")'
+    words = ", ".join(f"{name}{broken[name].lstrip('✗?')}" for name in named)
+    sign = "?" if {*broken.values()} == {"?"} else "✗"
+    return f'[{f"{sign} {words}" if words else "✓"}](#{one.model} "{command(one)}")'
 
 
 def cell(name: str, fault: str, one: Configuration | None) -> str:

@@ -405,11 +405,10 @@ class Silent(Election):
         return i if self.is_leader(i) else None
 
 
-def test_what_may_come_only_beyond_the_horizon_is_noted() -> None:
-    found = run(Silent(n=2), "no dead end")
-    assert found.verdict("no dead end").outcome is Outcome.HOLDS
-    words = "no dead end holds only because runs get to the horizon: before it, 'agreed' holds in no state"
-    assert words in found.notes
+def test_what_comes_nowhere_before_the_horizon_is_unknown() -> None:
+    verdict = run(Silent(n=2), "no dead end").verdict("no dead end")
+    assert verdict.outcome is Outcome.UNKNOWN
+    assert verdict.reason.startswith("from the start, no run reaches 'agreed' before the horizon")
 
 
 def test_what_bounded_search_says_up_to_the_horizon() -> None:

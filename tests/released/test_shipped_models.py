@@ -30,8 +30,9 @@ SUBCLASSES = [
 ]
 
 
-def is_corrected(model: str, release: str) -> bool:
-    return any(one.after in RELEASES[RELEASES.index(release) :] for one in corrections_of(find_model(model)))
+def is_corrected(model: str, release: str, in_steps: bool = False) -> bool:
+    found = [one for one in corrections_of(find_model(model)) if one.changes_steps or not in_steps]
+    return any(one.after in RELEASES[RELEASES.index(release) :] for one in found)
 
 
 @pytest.mark.parametrize(("release", "name", "parameters", "properties", "recorded"), SUBCLASSES)
@@ -41,7 +42,7 @@ def test_a_subclass_gives_what_it_gave(
     model = str(HERE / release / "shipped" / name)
     found = result_of(model, parameters, properties)
     assert {one: found["verdicts"].get(one) for one in recorded["verdicts"]} == recorded["verdicts"]
-    assert found["sizes"] == recorded["sizes"] or is_corrected(model, release)
+    assert found["sizes"] == recorded["sizes"] or is_corrected(model, release, in_steps=True)
 
 
 def test_a_subclass_of_kubernetes_keeps_its_own_deadline() -> None:

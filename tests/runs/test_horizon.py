@@ -83,11 +83,11 @@ def outcomes(run: Run) -> set[Outcome]:
 def test_nothing_is_refuted_by_the_bound() -> None:
     assert outcomes(ask(Request(RunsOut(n=2)))) == {Outcome.VIOLATED}
     run = ask(Request(Outbidding(n=2)))
-    assert outcomes(run) == {Outcome.HOLDS}
+    assert outcomes(run) == {Outcome.HOLDS, Outcome.UNKNOWN}
     # with n=2, one of two nodes made the last bid, and the other would go on
     assert run.verdict("ends").horizon == "highest < 3, reached in 2 states"
     assert "up to the horizon: highest < 3" in run.verdict("ends").scope
-    assert run.verdict("ends").vacuous == "every run gets to the horizon"
+    assert run.verdict("ends").outcome is Outcome.UNKNOWN, "no node ever leads, whatever the bound is"
     assert run.figures is not None
     assert run.figures.transitions == 6, "two nodes may begin, then there is one way: 2 * 3"
 

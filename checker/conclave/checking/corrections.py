@@ -18,6 +18,8 @@ class Correction:
     model: str
     after: str
     what: str
+    changes_steps: bool = True
+    """False where only verdicts differ: the states are the same, so that checkpoints still fit."""
 
     def __str__(self) -> str:
         return (
@@ -25,6 +27,8 @@ class Correction:
             "A suite that was recorded before that has to be recorded again."
         )
 
+
+_IN_VAIN = "a property is unknown if runs only get to the horizon without what it demands"
 
 CORRECTIONS = (
     Correction(
@@ -36,6 +40,9 @@ CORRECTIONS = (
     Correction(
         "Zookeeper", "2360ba6", "a server joins a majority of its round also if the followers name different epochs"
     ),
+    Correction("RaftMembers", "8c74324", f"nothing is owed without a majority of the members, and {_IN_VAIN}", False),
+    Correction("Raft", "8c74324", _IN_VAIN, changes_steps=False),
+    Correction("Lease", "8c74324", _IN_VAIN, changes_steps=False),
 )
 
 

@@ -97,7 +97,7 @@ def dependencies_of(model: type[Model]) -> Dependencies:
 def source_of(model: type[Model]) -> Source:
     """What tells whether a model is still the one that a search was saved of."""
     found = dependencies_of(model)
-    corrected = frozenset(one.after for one in corrections_of(model))
+    corrected = frozenset(one.after for one in corrections_of(model) if one.changes_steps)
     if not found.are_all:
         return Source("", math.inf, corrected)
     digest = hashlib.sha256("\0".join(sorted(map(_code_in, found.files))).encode()).hexdigest()

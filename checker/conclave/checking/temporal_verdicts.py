@@ -60,7 +60,12 @@ def _verdict(runs: RunGraph, one: TemporalProperty, claim: Formula, judge: Judge
         vacuous = f"{met} {AT_FIRST}"
     if vacuous is None and not is_branching(claim) and waits(claim) and _all_end_at_horizon(runs):
         vacuous = "every run gets to the horizon"
-    return replace(verdict, vacuous=vacuous)
+    verdict = replace(verdict, vacuous=vacuous)
+    if runs.way_out is None:
+        return verdict
+    from conclave.checking.horizon_verdicts import unless_in_vain
+
+    return unless_in_vain(runs, claim, _valuation(runs, claim), verdict)
 
 
 def _all_end_at_horizon(runs: RunGraph) -> bool:

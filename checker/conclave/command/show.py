@@ -30,8 +30,9 @@ def show_run(run: Run, everything: bool = False, diagram: bool = False, told: Co
     reached = witnesses if everything else witnesses[: 0 if shown or told else 1]
     parts = [verdicts_text(run), violations_text([*shown, *reached], everything, diagram)]
     more = len(violated) - len(shown)
+    what = "run" if violated and violated[-1].outcome is Outcome.UNKNOWN else "violation"
     end = [
-        f"{more} more violation{'' if more == 1 else 's'}: add --all to see {'it' if more == 1 else 'them'}\n"
+        f"{more} more {what}{'' if more == 1 else 's'}: add --all to see {'it' if more == 1 else 'them'}\n"
         if more
         else "",
         "add --all to see the run to each state that is reached\n" if witnesses != reached else "",
@@ -58,7 +59,8 @@ def counterexamples(run: Run, everything: bool, told: Collection[str]) -> tuple[
         for verdict in run.verdicts
         if verdict.trace is not None and not verdict.has_witness and verdict.property not in told
     ]
-    violated.sort(key=lambda verdict: verdict.outcome is Outcome.MODEL_ERROR)  # what the author asked about comes first
+    # What the author asked about comes first, and what is certain before what is not.
+    violated.sort(key=lambda verdict: (verdict.outcome is Outcome.UNKNOWN, verdict.outcome is Outcome.MODEL_ERROR))
     return violated, violated if everything else violated[: 0 if told else 1]
 
 

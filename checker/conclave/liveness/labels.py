@@ -149,6 +149,13 @@ class Labels:
                 actors[place] = numbers.setdefault(block.arguments[rule.actor].value, len(numbers))
         return faults, actors
 
+    def rules(self) -> Int32Array:
+        """For each label that occurs the number of its rule in the system."""
+        found: Int32Array = np.zeros(self.count, np.int32)
+        for place, _, _, block in self._places():
+            found[place] = block.rule
+        return found
+
     def horizon(self) -> BoolArray:
         """Which labels are those of steps that lead nowhere, ``HORIZONS``."""
         found = np.zeros(self.count, np.bool_)

@@ -87,6 +87,11 @@ class Verdict:
         """Whether its run shows that the property holds: see ``reachable``."""
         return self.outcome is Outcome.HOLDS and self.trace is not None
 
+    @builtins.property
+    def is_final(self) -> bool:
+        """Whether more time or memory would change nothing: what is unknown with a run is so because of the horizon."""
+        return self.outcome is not Outcome.UNKNOWN or self.trace is not None
+
     def __bool__(self) -> NoReturn:
         """``assert run.verdict(name)`` would pass whatever the answer is."""
         raise UsageError(f"{self!r} is neither true nor false: compare its outcome, or ask for the run's .violated")

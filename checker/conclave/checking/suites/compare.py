@@ -244,5 +244,5 @@ def lengths_of(run: Run) -> dict[str, int]:
     return {
         verdict.property: len(verdict.trace)
         for verdict in run.verdicts
-        if verdict.trace is not None and verdict.trace.loop_start is None
+        if verdict.trace is not None and verdict.trace.loop_start is None and verdict.outcome is not Outcome.UNKNOWN
     }

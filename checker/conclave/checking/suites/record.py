@@ -163,8 +163,7 @@ def _recorded(configuration: Configuration) -> dict[Place, Any]:
 
 def _found(configuration: Configuration, run: Run) -> dict[Place, Any]:
     outcomes = {
-        one.property: configuration.expected(one.property) if one.outcome is Outcome.UNKNOWN else one.outcome
-        for one in run.verdicts
+        one.property: one.outcome if one.is_final else configuration.expected(one.property) for one in run.verdicts
     }
     because = dict(configuration.because)
     for name, outcome in outcomes.items():

@@ -26,7 +26,6 @@ from conclave.checking.suites.check_suites import Plan, check_all, model_of
 from conclave.checking.suites.compare import Checked, compare, compare_opinions
 from conclave.checking.suites.suite import UNTIL, Configuration
 from conclave.checking.suites.worker_results import from_bytes, to_bytes
-from conclave.runs.verdict import Outcome
 
 MOST = 64 << 20
 """Bytes of all that is kept; what was not asked for the longest time goes first."""
@@ -120,7 +119,7 @@ def _is_whole(checked: Checked) -> bool:
         return False
     asked = checked.configuration
     is_counted = (bool(run.costs) or asked.bounds is None) and (run.chances is not None or asked.chances is None)
-    return is_counted and all(one.outcome is not Outcome.UNKNOWN for one in (*run.verdicts, *checked.opinions))
+    return is_counted and all(one.is_final for one in (*run.verdicts, *checked.opinions))
 
 
 def _keep(place: Path, checked: Checked) -> None:
