@@ -106,6 +106,18 @@ class Counted(Terms):
     epoch = Map(Node, Counter())
 
 
+class Unnamed(Election):
+    promised = Map(Node, int)
+
+    @rule(i=Node)
+    def take_over(self, i):
+        when(self.promised[i] == 0)
+        self.promised[i] = max(self.promised[j] for j in self.Node) + 1
+
+    def is_leader(self, i):
+        return self.promised[i] > 0
+
+
 class InRecord(Election):
     state = Map(Node, Record(ballot=int, leads=Bool))
 
@@ -119,7 +131,8 @@ class InRecord(Election):
 
 
 @pytest.mark.parametrize(
-    ("model", "place"), [(Terms, "epoch[i]"), (Counted, "epoch[i]"), (InRecord, "state[i].ballot")]
+    ("model", "place"),
+    [(Terms, "epoch[i]"), (Counted, "epoch[i]"), (Unnamed, "promised[i]"), (InRecord, "state[i].ballot")],
 )
 def test_leaders_of_different_terms_point_to_term_of(model, place):
     assert any(f"def term_of(self, i): return self.{place}" in note for note in check(model, n=2).notes)

@@ -3,6 +3,7 @@
 import json
 import random
 from collections import deque
+from dataclasses import dataclass
 
 import pytest
 
@@ -275,3 +276,39 @@ def test_a_checkpoint_is_resumed_with_the_sizes_that_were_found(tmp_path):
     assert not ask(Request(Wide(), options=options, threads=1, most_states=300_000)).figures.complete
     figures = ask(Request(Wide(), options={"checkpoint": tmp_path / "kept"})).figures
     assert figures.resumed and figures.states == 12**6
+
+
+@dataclass(frozen=True)
+class Ping:
+    hops: int
+    trail: tuple[bool, ...] = ()
+
+
+@dataclass(frozen=True)
+class Stop:
+    pass
+
+
+class Hops(Model):
+    most = Param(6)
+    started = Var(Bool)
+    net = Network(Range(2), carries=Ping | Stop)
+
+    @rule
+    def start(self):
+        when(not self.started)
+        self.started = True
+        self.net.send(0, 1, Ping(0))
+
+    @receive(net)
+    def pass_on(self, i, sender, message):
+        if isinstance(message, Ping) and message.hops != self.most:
+            self.net.send(i, sender, Ping(message.hops + 1, (*message.trail, True) if self.most > 0 else ()))
+
+
+def test_sizes_inside_of_messages():
+    run = check(Hops)
+    assert run.holds and run.figures.states == 9
+    assert "hops in the messages of net grows" in check(Hops, most=-1).verdicts[0].reason
+    with pytest.raises(ModelMistake, match="parameter message"):
+        rule(message=Ping | Stop)(lambda self, message: None)

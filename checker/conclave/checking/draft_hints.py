@@ -87,24 +87,39 @@ def hints(run: Run) -> Iterator[str]:
 
 
 def _terms_differ(trace: Trace) -> Iterator[str]:
+    """A number in which the leaders at the end of a run differ, if its type, its name or its growth makes it a term."""
     model: Any = trace.model
     model.load(trace.states[-1])
     leaders = [i for i in model.Node if model.is_alive(i) and model.is_leader(i)]
-    for (name, of), value in zip(model.variables.items(), trace.states[-1], strict=True):
-        if not isinstance(of, types.MapType) or of.keys != tuple(model.Node):
+    found = []
+    for place, of, rows in _numbers_of_nodes(trace):
+        held = [rows[-1][i] for i in leaders]
+        is_named = isinstance(of, types.CounterType) or _TERM.search(place) is not None
+        pasts = [[row[i] for row in rows] for i in leaders]
+        grows = held != leaders and all(past == sorted(past) and past[0] < past[-1] for past in pasts)
+        if len(set(held)) == len(held) and (is_named or grows):
+            found.append((not is_named, place, held))
+    for _, place, held in sorted(found, key=lambda one: one[0])[:1]:
+        yield (
+            f"the leaders that violate uniqueness differ in {place} ({' and '.join(map(str, held))}). If "
+            f"leaders of different terms may coexist, write def term_of(self, i): return self.{place}"
+        )
+
+
+def _numbers_of_nodes(trace: Trace) -> Iterator[tuple[str, types.Type, list[Any]]]:
+    """Each number that all nodes have: its place, its type, and in each state its values by node."""
+    for k, (name, of) in enumerate(trace.model.variables.items()):
+        if not isinstance(of, types.MapType) or of.keys != trace.nodes:
             continue
-        parts = [(f"{name}[i]", of.of, [value[i] for i in leaders])]
+        parts = [(f"{name}[i]", of.of, [state[k] for state in trace.states])]
         if isinstance(of.of, types.RecordType):
-            fields = enumerate(of.of.fields)
-            parts = [(f"{name}[i].{field}", part, [value[i][k] for i in leaders]) for k, (field, part) in fields]
-        for place, part, held in parts:
-            is_term = isinstance(part, types.CounterType) or (isinstance(part, types.IntType) and _TERM.search(place))
-            if is_term and len(set(held)) == len(held):
-                yield (
-                    f"the leaders that violate uniqueness differ in {place} ({' and '.join(map(str, held))}). If "
-                    f"leaders of different terms may coexist, write def term_of(self, i): return self.{place}"
-                )
-                return
+            parts = [
+                (f"{name}[i].{field}", part, [[one[at] for one in state[k]] for state in trace.states])
+                for at, (field, part) in enumerate(of.of.fields)
+            ]
+        for place, part, rows in parts:
+            if isinstance(part, types.CounterType) or (isinstance(part, types.IntType) and not part.is_timer):
+                yield place, part, rows
 
 
 def _bounds_as_guards(model: Model, state: State) -> Iterator[str]:

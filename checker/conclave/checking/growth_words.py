@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import ast
+import re
 from collections.abc import Iterable
 
 from conclave.frontend.source import source_of
@@ -21,6 +22,9 @@ def growth_in_words(pump: Pump, model: Model) -> str:
         place, remedy = f"the link of {name} from {source} to {target}", _for_link(name, pump.rule)
     else:
         remedy = _for_variable(pump)
+        holder, field = re.split(r"[.\[]", place.removeprefix(_INSIDE))[0], place.rpartition("]")[2].lstrip(".")
+        if place.startswith(_INSIDE) and holder in model.networks:
+            place = f"{field or 'a number'} in the messages of {holder}"
     before = f"after {_listed(pump.before)}, " if pump.before else ""
     return f"{place} grows without bound: {before}{_listed(pump.loop)} can be repeated forever. {remedy}"
 
@@ -50,7 +54,7 @@ def _for_variable(pump: Pump) -> str:
     own = "self." + place.partition("[")[0] + f"[{node}]" * place.count("[") + place.rpartition("]")[2] * ("]" in place)
     where = f"To bound the model, begin {rule.name} with"
     if place.startswith(_INSIDE):
-        return f"{where} within(...)"
+        return f"To bound the model, write within(x < 3) in {rule.name}, where x is the number that it increases"
     if pump.size.keyword:
         return f"{where} within(len({own}) < 3)"
     if pump.size.name == NEGATIVE:

@@ -128,9 +128,9 @@ def declarations(model: Any) -> Iterator[tuple[str, Any]]:
 def parts_of(declaration: Any, path: str = "") -> Iterator[tuple[str, Any]]:
     """A declaration and those inside of it. Collections inside of one another get different names."""
     yield path, declaration
-    is_sized = hasattr(declaration, "capacity") or hasattr(declaration, "most")
+    inside = f"{path}[]" if hasattr(declaration, "capacity") or hasattr(declaration, "most") else path
     for value in vars(declaration).values():
         named = value if isinstance(value, dict) else dict(enumerate(value)) if isinstance(value, tuple | list) else {}
-        for key, part in (named or {"": value}).items():
+        for key, part in (named or {0: value}).items():
             if hasattr(type(part), "resolve"):
-                yield from parts_of(part, f"{path}.{key}" if key != "" else f"{path}[]" if is_sized else path)
+                yield from parts_of(part, f"{inside}.{key}" if isinstance(key, str) else inside)
