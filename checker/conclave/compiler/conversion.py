@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from enum import Enum
 from functools import reduce
-from itertools import zip_longest
+from itertools import accumulate, zip_longest
 from typing import Any
 
-from conclave.compiler.expr import Expr, Terms
+from conclave.compiler.expr import Expr, Op, Terms
 from conclave.compiler.packing import bag_add, pack, packed_elements, queue_elements, queue_of, unpack
 from conclave.compiler.symbolic_values import (
     LIST,
@@ -279,12 +279,42 @@ def elements_of(terms: Terms, value: Value) -> list[tuple[Any, Expr]]:
     assert isinstance(of, types.SetType | types.BagType | types.FifoType)
     if isinstance(of, WideSetType):
         return [(single(terms, of.of, of.of.at(k)), there) for k, there in enumerate(value.leaves) if there.high]
+    if isinstance(of, MadeSet):
+        ones, zeros = _known_bits(value.leaf, {})
+        return [
+            (single(terms, of.of, of.of.at(k)), terms.true if ones >> k & 1 else has_bit(terms, value.leaf, terms.int(1 << k)))
+            for k in range(of.of.size)
+            if not zeros >> k & 1
+        ]
     if isinstance(of, types.SetType):
         return [
             (single(terms, of.of, of.of.at(k)), has_bit(terms, value.leaf, terms.int(1 << k)))
             for k in range(of.of.size)
         ]
     return [(unpack(terms, of.of, packed), there) for packed, there in packed_elements(terms, value)]
+
+
+def _known_bits(mask: Expr, known: dict[Expr, tuple[int, int]]) -> tuple[int, int]:
+    """The bits that a mask has whatever the state is, and those that it never has."""
+    if mask.is_const:
+        return mask.data, ~mask.data
+    if mask not in known:
+        ones, zeros = 0, -1 << mask.high.bit_length()
+        if mask.op in (Op.BITAND, Op.BITOR, Op.BITXOR, Op.ITE):
+            (a, not_a), (b, not_b) = (_known_bits(part, known) for part in mask.args[-2:])
+            ones, more = {
+                Op.BITAND: (a & b, not_a | not_b),
+                Op.BITOR: (a | b, not_a & not_b),
+                Op.BITXOR: (a & not_b | not_a & b, a & b | not_a & not_b),
+                Op.ITE: (a & b, not_a & not_b),
+            }[mask.op]
+            zeros |= more
+        elif mask.op is Op.CONCAT:
+            for part, at, width in zip(mask.args, accumulate(mask.data, initial=0), mask.data, strict=False):
+                has, lacks = _known_bits(part, known)
+                ones, zeros = ones | has << at, zeros | (lacks & (1 << width) - 1) << at
+        known[mask] = ones, zeros
+    return known[mask]
 
 
 def has_bit(terms: Terms, mask: Expr, bit: Expr) -> Expr:
@@ -344,9 +374,9 @@ def _convert_set(terms: Terms, value: Value, of: types.SetType, check: Check | N
     if not (old.is_scalar and new.is_scalar and is_mask) or LiteralType in (type(old), type(new)):
         return convert(terms, SET.holding(elements_of(terms, value)), of, check)
     _join(old, new)  # raises where they have nothing in common
-    moved = [terms.false] * new.size
+    moved, zeros = [terms.false] * new.size, _known_bits(value.leaf, {})[1] if isinstance(value.type, MadeSet) else 0
     for place, element in enumerate(old.values()):
-        is_in = terms.truth(terms.extract(value.leaf, place, 1))
+        is_in = terms.false if zeros >> place & 1 else terms.truth(terms.extract(value.leaf, place, 1))
         if new.contains(element):
             moved[new.index(element)] = is_in
         else:
