@@ -19,7 +19,7 @@ from conclave.language.steps import Step
 from conclave.language.warnings import warnings_of
 from conclave.runs.interpreter import Interpreter
 
-HEADER = '''\
+HEADER = """\
 import copy
 import dataclasses
 import itertools
@@ -124,12 +124,12 @@ class M(Model):
     entry = Var(Entry | None, initial=Anything)
     message = Var(Ask | Vote | Ship, initial=Anything)
     peer = Map(Node, Peer, initial=Anything)
-    wide = Set(tuple[Range(9), Range(8)], initial=Among([set(), {(0, 1), (1, 2), (2, 3), (3, 0)}, {(1, 1), (1, 2), (8, 7)}]))
+    wide = Set(tuple[Range(9), Range(8)], initial=Among([set(), set(product(range(9), range(8)))]))
     out = Var(Range(-999, 1000), initial=0)
 
     weight, above, peer_of, vote_for = Plain.weight, Plain.above, Plain.peer_of, Plain.vote_for
     step = rule(Plain.step)
-'''
+"""
 _NUMBERS = count()
 
 
@@ -164,7 +164,9 @@ def _any_state(scope: dict[str, Any], chance: random.Random) -> Any:
         level=chance.choice(list(scope["Level"])),
         role=chance.choice(("follower", "leader")),
         entry=chance.choice((None, scope["Entry"](small(), small() > 1))),
-        message=chance.choice((scope["Ask"](small()), scope["Vote"](small(), small() > 1), scope["Ship"](tuple(some())))),
+        message=chance.choice(
+            (scope["Ask"](small()), scope["Vote"](small(), small() > 1), scope["Ship"](tuple(some())))
+        ),
         peer={j: scope["Peer"](small(), set(some())) for j in range(3)},
         wide=set(chance.choice(([], [(0, 1), (1, 2), (2, 3), (3, 0)], [(1, 1), (1, 2), (8, 7)]))),
         out=0,
@@ -208,7 +210,9 @@ def compare(body: str, states: int, seed: int = 0) -> Comparison:
         interpreted = "disabled" if outcome is None else outcome.state or "fault"
         found = [after for _, _, after in evaluation.successors(system.encode(state))]
         compiled = "disabled" if not found else "fault" if found[0] is None else system.decode(found[0])
-        assert compiled == interpreted, f"compiled {compiled}\ninterpreted {interpreted} {outcome and outcome.fault}{where}"
+        assert compiled == interpreted, (
+            f"compiled {compiled}\ninterpreted {interpreted} {outcome and outcome.fault}{where}"
+        )
         steps += isinstance(interpreted, tuple)
         problem = str(outcome and outcome.fault)
         if not warnings_of(model) and not any(words in problem for words in ("is outside", "is full", "64 turns")):

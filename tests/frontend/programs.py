@@ -61,7 +61,8 @@ FORMS = {
         "d[<small>] = <small>", "d.pop(<small>, None)", "d = <dict>", "d.setdefault(<small>, <small>)",
         "self.s = set(<set>)", "self.t.add(<small>)", "self.s.intersection_update(<set>)", "self.log = <list>[:3]",
         "self.log[<int>:] = []", "self.maybe = <small> if <bool> else None", "self.message = Vote(<small>, <bool>)",
-        "self.message = Ship(tuple(<list>[:3]))", "me = self.peer[<node>]", "me.term = <small>", "me.votes.add(<small>)",
+        "self.message = Ship(tuple(<list>[:3]))", "me = self.peer[<node>]", "me.term = <small>",
+        "me.votes.add(<small>)",
         "self.peer[<node>].term = <small>", "self.peer[<node>].votes.clear()", "when(<bool> or <bool>)",
         "if <bool> and <bool>:\n    raise ValueError", "if <bool> and <bool>:\n    return",
     ],
@@ -94,7 +95,11 @@ def program(seed: int) -> str:
         return re.sub(r"<(\w+)>", lambda found: part(found[1], depth), form)
 
     def part(kind: str, depth: int) -> str:
-        return textwrap.indent(block(chance.randint(1, 2), depth - 1), "    ") if kind == "block" else written(kind, depth - 1)
+        return (
+            textwrap.indent(block(chance.randint(1, 2), depth - 1), "    ")
+            if kind == "block"
+            else written(kind, depth - 1)
+        )
 
     def block(length: int, depth: int) -> str:
         kinds = ("nested" if depth > 0 and chance.random() < 0.4 else "block" for _ in range(length))

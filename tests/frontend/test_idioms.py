@@ -44,7 +44,6 @@ reduce(lambda u, v: 2 * u + v, self.log, 1) + math.prod(self.log)
 self.maybe or 7
 (self.x and self.a[0]) or self.a[1]
 len(self.s or self.t) + len(self.log or [1])
-5 if self.maybe else 6
 self.x in [1, 3] and self.role in ("leader",) and self.maybe in {None, 2}
 (len(self.s) > self.n / 2) + 2 * (self.x / 2 <= self.a[0]) + 4 * (self.x / 3 == 1)
 self.x / self.a[0] >= 0.5
@@ -69,7 +68,8 @@ self.weight(1) + self.weight(2, factor=3) + self.weight(factor=self.x, j=0) + cl
 (total := self.a[1] + self.a[2]) > 2 and total
 any((seen := v) > 1 for v in self.log) and seen
 Counter(self.a.values()).most_common(1)[0][0] + Counter(self.log)[1]
-COST.get(self.x, 1) + dict(zip(self.Node, self.log)).get(1, 0) + {**COST, self.x: 1}[2] + dict.fromkeys(self.Node, 4)[self.x]
+COST.get(self.x, 1) + dict(zip(self.Node, self.log)).get(1, 0)
+{**COST, self.x: 1}[2] + dict.fromkeys(self.Node, 4)[self.x]
 dict(self.a) == {0: 1, 1: self.a[1], 2: self.a[2]}
 self.entry.term if self.entry else 9
 self.entry is not None and self.entry[0] + self.entry._replace(term=2).term + (self.entry > (1, False))
@@ -199,6 +199,20 @@ self.out = scaled(1)
 offset = 10
 self.out += scaled(2, 1)
 
+total = 0
+def add(v):
+    nonlocal total
+    if v > 1:
+        total += v
+for v in self.log:
+    if v != self.x:
+        add(v)
+self.out = total
+
+rest = set(self.Node) - self.s
+when(len(rest) == 1)
+self.out = next(iter(rest)) + rest.pop() + len(rest)
+
 def adder(k):
     return lambda v: v + k
 def total(*values):
@@ -243,6 +257,15 @@ j = 0
 while self.a[j] % 3 != j:
     j = self.a[j] % 3
 self.out = j
+
+j = 0
+while True:
+    if self.a[j] % 3 == j:
+        break
+    if self.a[j] == 3:
+        return
+    j = self.a[j]
+    self.out = j
 
 if self.x == 3:
     raise ValueError(f"{self.x} is too high")
@@ -375,7 +398,13 @@ def test_a_copy_that_python_would_see_change_gives_a_warning(body: str) -> None:
     assert {one.kind for one in compare(body, states=10).warnings} == {"alias"}
 
 
-def test_the_interpreter_prints_and_logs_nothing(capsys: pytest.CaptureFixture[str], caplog: pytest.LogCaptureFixture) -> None:
+def test_a_test_that_takes_zero_for_none_gives_a_warning() -> None:
+    assert [one.kind for one in compare("self.out = 5 if self.maybe else 6", states=10).warnings] == ["truth"]
+
+
+def test_the_interpreter_prints_and_logs_nothing(
+    capsys: pytest.CaptureFixture[str], caplog: pytest.LogCaptureFixture
+) -> None:
     model = load('print("x")\nlogger.error("y")')["M"]()
     assert Interpreter(model).perform(model.dump(), Step("step", ())).state is not None
     logging.error("after")

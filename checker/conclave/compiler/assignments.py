@@ -10,6 +10,7 @@ from conclave.compiler.attributes import assign_attribute, attribute
 from conclave.compiler.conversion import count_of
 from conclave.compiler.evaluator import Evaluator
 from conclave.compiler.iteration import listed
+from conclave.compiler.local_names import bind
 from conclave.compiler.symbolic_values import (
     Alias,
     Box,
@@ -36,7 +37,7 @@ from conclave.language import types
 def assign(run: Evaluator, target: Target, value: Any, node: Node, frame: Frame) -> None:
     """See ``Evaluator.assign``."""
     if isinstance(target, core.Local):
-        frame.names[target.name] = value
+        bind(run, target.name, value, frame)
     elif isinstance(target, core.Unpack):
         for part, item in zip(target.targets, _unpacked(run, target, value), strict=True):
             assign(run, part, item, node, frame)
@@ -147,7 +148,7 @@ def update(run: Evaluator, node: core.Update, frame: Frame) -> None:
     target, context = node.target, run.context
     if isinstance(target, core.Local):
         old = run.evaluate(target, frame)
-        frame.names[target.name] = _combined(run, node, old, run.keep(node.value, frame), frame)
+        bind(run, target.name, _combined(run, node, old, run.keep(node.value, frame)), frame)
         return
     read, write = _located(run, target, frame)
     with context.commuting(_KINDS.get(node.operator)):
@@ -157,14 +158,16 @@ def update(run: Evaluator, node: core.Update, frame: Frame) -> None:
         value = run.quiet(node.value, "what is assigned", frame)
     else:
         value = run.keep(node.value, frame)
+    if context.footprints:  # to read the operand is no part of the change that commutes
+        run.frozen(value, node)
     with context.commuting(_kind(run, node.operator, value)):
         if isinstance(old, Alias) and is_of(old, types.FifoType):
-            _combined(run, node, old, value, frame)
+            _combined(run, node, old, value)
             return
         new = (
             operators.binary(run, node.operator, old, value, node)
             if isinstance(old, Alias)
-            else _combined(run, node, old, value, frame)
+            else _combined(run, node, old, value)
         )
         if isinstance(old, Alias) and not isinstance(thing, Place):  # the set of a record or map that has a local name
             run.write(run.changeable(old, target), new, target)
@@ -182,7 +185,7 @@ def _kind(run: Evaluator, operator: str, value: Any) -> str | None:
     return _KINDS.get(operator)
 
 
-def _combined(run: Evaluator, node: core.Update, old: Any, value: Any, frame: Frame) -> Any:
+def _combined(run: Evaluator, node: core.Update, old: Any, value: Any) -> Any:
     """The result of an operator that changes lists, sets and dicts in place."""
     symbol = node.operator
     if type(old) is Value and old.type.is_scalar:  # as most are
@@ -193,7 +196,7 @@ def _combined(run: Evaluator, node: core.Update, old: Any, value: Any, frame: Fr
         is_list = is_of(content, types.FifoType) or (is_sequence(content) and content.kind == "list")
         may_change = is_list or is_set(content) or is_of(content, types.SetType) or is_dict(content)
         if may_change and isinstance(one, (Box, Alias)):
-            return run.each(value, lambda other: _in_place(run, node, one, other, is_list, frame), node)
+            return run.each(value, lambda other: _in_place(run, node, one, other, is_list), node)
         if may_change and run.only_looks:
             raise run.refuse("a change in place", "", node)
         return run.held(operators.binary(run, symbol, one, value, node), node)
@@ -201,7 +204,7 @@ def _combined(run: Evaluator, node: core.Update, old: Any, value: Any, frame: Fr
     return run.each_object(old, combine, node)
 
 
-def _in_place(run: Evaluator, node: core.Update, old: Box | Alias, value: Any, is_list: bool, frame: Frame) -> Any:
+def _in_place(run: Evaluator, node: core.Update, old: Box | Alias, value: Any, is_list: bool) -> Any:
     terms, symbol, content, name = run.terms, node.operator, run.peek(old), node.target.text
     is_own = isinstance(content, Display) or is_of(content, MadeSet)
     if is_own and (sets.is_typed(run.peek(value)) or is_of(run.peek(value), types.FifoType)):
@@ -226,8 +229,9 @@ def _in_place(run: Evaluator, node: core.Update, old: Box | Alias, value: Any, i
         return operators.binary(run, symbol, old, value, node)
     else:
         target = run.changeable(old, node)
+        operand = run.rvalue(value, node)
         with run.context.commuting(_KINDS.get(symbol) if not is_list and not is_dict(content) else None):
-            run.write(target, run.rvalue(operators.binary(run, symbol, old, value, node), node), node)
+            run.write(target, run.rvalue(operators.binary(run, symbol, old, operand, node), node), node)
     return old
 
 

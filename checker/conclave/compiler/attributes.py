@@ -185,14 +185,15 @@ def _of_class(run: Evaluator, value: Any, name: str, instance: Any, cls: type, n
 
 def assign_attribute(run: Evaluator, base: Any, name: str, value: Any, node: Node) -> None:
     """``base.name = value``, for all but the model itself."""
+    if isinstance(base, (Place, Alias, Value)) and is_instance_type(base.type):
+        run.each(run.rvalue(base, node), lambda one: assign_attribute(run, one, name, value, node), node)
+        return
     base = run.present(base, f"None has no {name}", node)
     content = run.peek(base)
     if not is_of(content, types.RecordType) and _class_of(content) is None:
         raise run.refuse(
             f"an assignment to {node.text}, which is not part of the state", "assign to a variable through self", node
         )
-    if not isinstance(content, Display) and is_instance_type(content.type):
-        base = run.rvalue(base, node)
     target = run.changeable(base, node)
     names = field_names(content.cls) if isinstance(content, Display) else content.type.names
     if name not in names:

@@ -61,6 +61,9 @@ class Conversion(Exception):
     """A value cannot be of the type that is asked for; the message says why."""
 
 
+NO_ORDER = "a list that was made from a set has no fixed order"
+SORT_IT = "sort the set where it is gone through: sorted(...)"
+
 _SETS_DIFFER = "a set from a variable and one made here have no common type"
 
 
@@ -282,7 +285,10 @@ def elements_of(terms: Terms, value: Value) -> list[tuple[Any, Expr]]:
     if isinstance(of, MadeSet):
         ones, zeros = _known_bits(value.leaf, {})
         return [
-            (single(terms, of.of, of.of.at(k)), terms.true if ones >> k & 1 else has_bit(terms, value.leaf, terms.int(1 << k)))
+            (
+                single(terms, of.of, of.of.at(k)),
+                terms.true if ones >> k & 1 else has_bit(terms, value.leaf, terms.int(1 << k)),
+            )
             for k in range(of.of.size)
             if not zeros >> k & 1
         ]
@@ -422,7 +428,7 @@ def _convert_display(terms: Terms, value: Display, of: Type, check: Check | None
             bag = choose(terms, there, more, bag)
         return bag
     if is_listed and not value.is_ordered:
-        raise Conversion("a list that was made from a set has no fixed order; sort the set first")
+        raise Conversion(NO_ORDER)
     if is_listed and isinstance(of, types.FifoType):
         queue = first_value(terms, of).leaf
         for element, there in elements(of.of):

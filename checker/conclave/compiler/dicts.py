@@ -9,12 +9,12 @@ from typing import Any
 
 from conclave.compiler import parts
 from conclave.compiler.comparison import equal, hits
-from conclave.compiler.conversion import Conversion, convert, single
+from conclave.compiler.conversion import SORT_IT, Conversion, convert, single
 from conclave.compiler.evaluator import Evaluator
 from conclave.compiler.expr import Expr
 from conclave.compiler.iteration import GoingOn, Visit, listed, visit
 from conclave.compiler.lists import part_asked
-from conclave.compiler.sequences import SORT_IT, sliced
+from conclave.compiler.sequences import sliced
 from conclave.compiler.sorting import in_order
 from conclave.compiler.symbolic_values import (
     DICT,

@@ -99,7 +99,12 @@ def _compare(run: Evaluator, node: core.Compare, frame: Frame) -> Value:
 
 
 def _truth(run: Evaluator, node: core.Truth, frame: Frame) -> Value:
-    return truth(_tested(run, run.evaluate(node.value, frame), node))
+    thing = run.evaluate(node.value, frame)
+    inner = thing.type.of if is_of(thing, types.OptionalType) else None
+    if isinstance(inner, types.IntType) and inner.contains(0) and not isinstance(node.value, core.Local):
+        remedy = f"write {node.text} is not None; if 0 is to count as false, write {node.text} not in (None, 0)"
+        run.warn("truth", f"{node.text} is false for 0 as well as for None", remedy, node)
+    return truth(_tested(run, thing, node))
 
 
 def _tested(run: Evaluator, thing: Any, node: core.Node) -> Expr:

@@ -17,6 +17,8 @@ from conclave.base.errors import ModelMistake, Position
 from conclave.compiler.aliases import Aliases
 from conclave.compiler.context import Change, Context
 from conclave.compiler.conversion import (
+    NO_ORDER,
+    SORT_IT,
     Bound,
     Conversion,
     choose,
@@ -274,7 +276,9 @@ class Evaluator(ABC):
         try:
             return convert(self.terms, self.frozen(value, node), of, demand)
         except Conversion as problem:
-            raise self.refuse(str(problem), self.how_to_make(of), node) from None
+            raise self.refuse(
+                str(problem), SORT_IT if str(problem) == NO_ORDER else self.how_to_make(of), node
+            ) from None
 
     def stored(self, thing: Any, of: types.Type, node: Node) -> Value:
         """``thing`` as what a part of the state holds; see ``Context.keeps_numbers``."""
@@ -428,7 +432,7 @@ class Evaluator(ABC):
         inner, present = unwrap(terms, value) if isinstance(of, types.OptionalType) else (value, None)
         if isinstance(inner.type, (types.EnumType, LiteralType)):
             truths = [terms.bool(bool(one)) for one in inner.type.values()]
-            if present is not None or terms.false in truths or isinstance(inner.type, LiteralType):
+            if present is not None or isinstance(inner.type.first, int | str):
                 return terms.and_(present or terms.true, terms.pick(inner.leaf, truths))
         elif present is not None:
             return terms.and_(present, self._truth_of_value(inner, node))

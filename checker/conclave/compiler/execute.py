@@ -10,6 +10,7 @@ from typing import Any
 from conclave.base.deadline import keep_going
 from conclave.base.errors import Disabled, ModelMistake, Position
 from conclave.compiler import assignments, subscripts
+from conclave.compiler.context import Fork
 from conclave.compiler.evaluator import Evaluator
 from conclave.compiler.expr import Expr, Kind, TooLarge
 from conclave.compiler.iteration import is_ordered, visit
@@ -263,21 +264,29 @@ class Executor:
 
     def _while(self, node: core.While) -> None:
         """Each turn is executed inside of the one before, so that the bounds of numbers show when the loop must end."""
+        context, frame, false = self.context, self.frame, self.terms.false
 
-        def turn(done: int) -> None:
-            keep_going()
-            if self.context.path is not self.terms.false:
-                self.frame.start = self.context.path
-                self._either(self.run.condition(node.condition, self.frame), lambda: body(done), lambda: None)
+        def turns() -> None:
+            entered: list[tuple[Fork, Names]] = []
+            for done in range(MOST_WHILE_TURNS + 1):
+                keep_going()
+                frame.start = context.path
+                condition = false if context.path is false else self.run.condition(node.condition, frame)
+                if condition is false:
+                    break
+                if not condition.is_const:
+                    entered.append((context.fork(condition), frame.names))
+                frame.names = dict(frame.names)
+                if done == MOST_WHILE_TURNS:
+                    context.check(false, TOO_MANY_TURNS, node.position)
+                else:
+                    self._turn(node.body)
+            for fork, names in reversed(entered):
+                goes_on = context.path is not false
+                context.join(fork, lambda: None)
+                frame.names = merged(self.run, fork.condition, frame.names, names) if goes_on else names
 
-        def body(done: int) -> None:
-            if done == MOST_WHILE_TURNS:
-                self._fail(core.Fail(node.at, TOO_MANY_TURNS))
-            else:
-                self._turn(node.body)
-                turn(done + 1)
-
-        self._loop(lambda: turn(0), node.otherwise)
+        self._loop(turns, node.otherwise)
 
 
 _STATEMENTS: dict[type[core.Statement], Callable[[Executor, Any], None]] = {

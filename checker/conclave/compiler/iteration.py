@@ -8,12 +8,11 @@ from typing import Any
 
 from conclave.base.deadline import keep_going
 from conclave.compiler.comparison import Entries, among, entries_of
-from conclave.compiler.conversion import Conversion, as_set, count_of, single
+from conclave.compiler.conversion import SORT_IT, Conversion, as_set, count_of, single
 from conclave.compiler.evaluator import Evaluator
 from conclave.compiler.expr import Expr, Kind
 from conclave.compiler.packing import packed_elements, unpack
 from conclave.compiler.rebuild import rebuilt_for_each
-from conclave.compiler.sequences import SORT_IT
 from conclave.compiler.symbolic_values import (
     BOXES,
     LIST,
@@ -152,8 +151,15 @@ def listed(run: Evaluator, collection: Any, node: Node) -> Display:
         return Display(value.items, "list", value.there, value.is_ordered)
     if is_of(value, (types.SetType, types.BagType, types.FifoType)):
         held = [(run.held(item, node), there) for item, there in entries_of(run, value)]
-        return LIST.holding(held, not isinstance(value.type, MadeSet))
+        return LIST.holding(held, not isinstance(value.type, MadeSet) or _is_single(run, value))
     raise run.fails(f"a loop over {describe(value)}, which is no finite collection", _LOOP, node)
+
+
+def _is_single(run: Evaluator, mask: Value) -> bool:
+    """Whether a condition has shown that a set has one element, so that it has an order."""
+    terms, context = run.terms, run.context
+    others = terms.not_(terms.eq(terms.popcount(mask.leaf), terms.int(1)))
+    return context.exclude(context.path, others) or context.exclude(context.enabled, others)
 
 
 def _distinct(run: Evaluator, entries: Entries, node: Node) -> Entries:

@@ -8,7 +8,7 @@ from collections.abc import Callable, Iterable, Sequence
 from typing import Any
 
 from conclave.compiler.comparison import Entries
-from conclave.compiler.conversion import count_of
+from conclave.compiler.conversion import SORT_IT, count_of
 from conclave.compiler.evaluator import Evaluator
 from conclave.compiler.expr import Expr
 from conclave.compiler.iteration import (
@@ -21,7 +21,7 @@ from conclave.compiler.iteration import (
     listed,
     visit,
 )
-from conclave.compiler.sequences import SORT_IT, demand_order, dense
+from conclave.compiler.sequences import demand_order, dense
 from conclave.compiler.symbolic_values import LIST, Display, Static, Stream, integer, is_none, is_set
 from conclave.frontend.core import Builtin, Node
 

@@ -38,10 +38,24 @@ def merged(run: Evaluator, condition: Expr, a: Names, b: Names) -> Names:
     return found | {name: Pending(condition, None, y) for name, y in b.items() if name not in a}
 
 
+def bind(run: Evaluator, name: str, value: Any, frame: Frame) -> None:
+    """Assign a name by a statement or a clause."""
+    if frame.around is None or frame.is_generator or name in frame.function.local_names or name[0] == "%":
+        frame.names[name] = value
+        return
+    while frame.around is not None and (frame.is_generator or name not in frame.function.local_names):
+        frame = frame.around
+    frame.names[name] = Pending(run.context.path, value, frame.names.get(name))
+    run.context.changed_outside(name)
+
+
 def let(run: Evaluator, name: str, value: Any, frame: Frame) -> None:
     """Assign a name inside of an expression, of which only a part may be evaluated."""
     while name[0] != "%" and frame.is_generator and frame.around is not None:
         frame = frame.around
+    if name[0] != "%" and name not in frame.function.local_names:
+        bind(run, name, value, frame)
+        return
     is_certain = name[0] == "%" or run.context.path is frame.start
     frame.names[name] = value if is_certain else Pending(run.context.path, value, frame.names.get(name))
 

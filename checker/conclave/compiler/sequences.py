@@ -6,13 +6,11 @@ from collections.abc import Sequence
 from itertools import accumulate
 from typing import Any
 
-from conclave.compiler.conversion import count_of
+from conclave.compiler.conversion import SORT_IT, count_of
 from conclave.compiler.evaluator import Evaluator
 from conclave.compiler.expr import Expr
 from conclave.compiler.symbolic_values import NOTHING, Display, describe
 from conclave.frontend.core import Node
-
-SORT_IT = "sort the set where it is gone through: sorted(...)"
 
 
 def demand_order(run: Evaluator, is_ordered: bool, node: Node) -> None:

@@ -274,7 +274,7 @@ Target = Local | Attribute | Index | Slice | Unpack | Refused
 
 @dataclass(eq=False)
 class Assign(Statement):
-    """``target = value``."""
+    """``target = value``. A name that is not among the function's own is one of a function around it."""
 
     value: Expression
     target: Target

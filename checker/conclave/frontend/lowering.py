@@ -31,7 +31,6 @@ REFUSED: dict[type[ast.AST], tuple[str, str]] = {
     ast.Yield: _YIELD,
     ast.YieldFrom: _YIELD,
     ast.Global: ("global", "keep state in variables of the model"),
-    ast.Nonlocal: ("nonlocal", "return the new value, and assign it where the function is called"),
     ast.Import: _IMPORT,
     ast.ImportFrom: _IMPORT,
     ast.ClassDef: ("a class inside a function", "define it at the top of the file"),
@@ -126,7 +125,7 @@ class _Lowering:
         names = (*plain, *(one.arg for one in given.kwonlyargs))
         rest = given.vararg.arg if given.vararg else None
         body = tree.body if isinstance(tree, ast.FunctionDef) else [ast.copy_location(ast.Return(tree.body), tree.body)]
-        local = frozenset((*names, *([rest] if rest else []), *_bound(body)))
+        local = frozenset((*names, *([rest] if rest else []), *_bound(body))) - _nonlocal(body)
         name, optional = getattr(tree, "name", "<lambda>"), frozenset(_defaults(given))
         unnamed = len(given.posonlyargs)
         made = core.Function(self.at(tree), name, names, len(plain), unnamed, rest, optional, local, (), self.source)
@@ -167,6 +166,13 @@ class _Lowering:
 
     def _Pass(self, node: ast.Pass) -> Block:
         return ()
+
+    def _Nonlocal(self, node: ast.Nonlocal) -> Block:
+        if all(any(name in names for names in self.scopes) for name in node.names):
+            return ()
+        return self.dropped(
+            self.refuse(node, "nonlocal for a name outside of the method", "keep state in variables of the model")
+        )
 
     def _Expr(self, node: ast.Expr) -> Block:
         if isinstance(node.value, ast.Constant):
@@ -263,6 +269,8 @@ class _Lowering:
             parts = (self.target(one.value if isinstance(one, ast.Starred) else one) for one in node.elts)
             return core.Unpack(self.at(node), tuple(parts), star)
         found = self.expression(node)
+        if isinstance(found, core.Outer):  # declared nonlocal, which is refused
+            return Local(found.at, found.name)
         if isinstance(found, core.Attribute) and isinstance(found.base, core.Super):
             return self.refuse(node, "an assignment through super()", f"write self.{found.name}")
         assert isinstance(found, Local | core.Attribute | core.Index | core.Slice | core.Refused)
@@ -448,6 +456,13 @@ def _bound(roots: Sequence[ast.AST]) -> Iterator[str]:
             if isinstance(node, ast.MatchAs | ast.MatchStar) and node.name is not None:
                 yield node.name
             waiting.extend(ast.iter_child_nodes(node))
+
+
+def _nonlocal(body: Sequence[ast.AST]) -> set[str]:
+    """The names that the body of a function declares ``nonlocal``."""
+    found = {name for node in body if isinstance(node, ast.Nonlocal) for name in node.names}
+    blocks = (node for node in body if isinstance(node, ast.If | ast.For | ast.While | ast.Match | ast.match_case))
+    return found.union(*(_nonlocal(list(ast.iter_child_nodes(node))) for node in blocks))
 
 
 def _may_act(node: ast.expr) -> bool:

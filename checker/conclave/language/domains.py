@@ -300,8 +300,8 @@ class ClassRecord(Record):
     """What a dataclass, a named tuple or ``tuple[...]`` declares. defaults: what fields of a variable start with."""
 
     def __init__(self, cls: type, fields: Mapping[str, Any], defaults: Mapping[str, Any], /) -> None:
-        self.cls, self.annotations, self.defaults = cls, tuple(fields.values()), defaults
         self.fields = {name: declared(of) for name, of in fields.items()}
+        self.cls, self.annotations, self.defaults = cls, tuple(fields.values()), defaults
 
     def resolve(self, known: Mapping[str, Any], model: Any) -> data_types.ClassType:
         fields = tuple((name, of.resolve(known, model)) for name, of in self.fields.items())
@@ -334,10 +334,10 @@ class Variants(Record):
         if not all(map(data_types.is_record_class, classes)):
             remedy = "write a frozen dataclass for each kind of value: Ping | Pong"
             raise mistake_here("a union of types that are no dataclasses or named tuples", remedy)
-        self.variants = [_class_record(cls) for cls in classes]
         if len({cls.__name__ for cls in classes}) < len(classes):
             raise mistake_here("a union of two classes with the same name", "rename one of them")
         self.fields = {"class": _Strings(tuple(cls.__name__ for cls in classes))}
+        self.variants = [_class_record(cls) for cls in classes]
         self.places: list[tuple[int, ...]] = []
         written: dict[str, Any] = {}
         for one in self.variants:
