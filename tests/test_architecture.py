@@ -13,8 +13,7 @@ import conclave
 PACKAGE = Path(conclave.__file__).parent
 LAYERS = (
     "base", "language", "frontend", "runs", "compiler", "native", "smt", "search", "liveness", "bdd", "every_n",
-    "probability",
-    "counterexamples", "checking", "reports", "systems", "command",
+    "probability", "counterexamples", "actors", "checking", "reports", "systems", "command",
 )  # fmt: skip
 """From the lowest up, as in ARCHITECTURE.md."""
 

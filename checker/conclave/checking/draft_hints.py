@@ -16,7 +16,9 @@ from conclave.language.election import Election
 from conclave.language.model import Model, State
 from conclave.language.rules import RuleKind
 from conclave.language.source_places import SHIPPED, is_environment, is_tool, place_of_class, position_of
+from conclave.language.tables import has_tables
 from conclave.language.warnings import EMPTY_MODEL, ModelWarning, warn
+from conclave.runs.claims import names_of_claims, not_claimed
 from conclave.runs.environment import NO_FAULTS, faults_in_words
 from conclave.runs.interpreter import Interpreter
 from conclave.runs.real_numbers import with_real_numbers
@@ -40,8 +42,14 @@ def warn_of_emptiness(exploration: Exploration) -> None:
         remedy = "check the guards and the initial values; a variable starts with the first value of its type"
         if isinstance(model, Crashes) and faults_in_words(model) == NO_FAULTS:
             remedy = f"if all steps wait for a fault, allow one, such as crashes=1; otherwise {remedy}"
+        remedy = "on_start has to send a message or to set a timer" if has_tables(model) else remedy
         problem = f"the model has only one state: {what}"
         warn(model, ModelWarning(EMPTY_MODEL, problem, remedy, place_of_class(type(model))))
+    elif has_tables(model):
+        if len(not_claimed(type(model))) < len(names_of_claims(type(model))) and _nobody_leads(exploration):
+            remedy = "a leader sets self.leader = self.me; if this is no election, write claims = ()"
+            place = place_of_class(type(model))
+            warn(model, ModelWarning(EMPTY_MODEL, "no node leads in any reachable state", remedy, place))
     elif isinstance(model, Election) and _nobody_leads(exploration):
         remedy = "check is_leader, and the guards of the steps that make a leader"
         place = position_of(type(model).is_leader)

@@ -20,6 +20,7 @@ from conclave.checking.unknown_verdicts import nothing_known
 from conclave.language.formula import Formula
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.language.sizes import open_sizes
+from conclave.language.tables import has_tables
 from conclave.language.warnings import distinct, warnings_of
 from conclave.runs.request import Option, Request
 from conclave.runs.verdict import Run
@@ -100,6 +101,10 @@ def ask(request: Request, name: str = EXPLORER) -> Run:
 def answer_of(request: Request, name: str) -> Run:
     """What an engine says, once the sizes that the author has left open suffice."""
     _ = request.chosen  # a model that is refined brings its sizes along
+    if request.finds_sizes and has_tables(request.model):
+        from conclave.checking.actor_verdicts import answer_about_actors
+
+        return answer_about_actors(request, name)
     if not (request.finds_sizes and open_sizes(request.model)):
         return engines()[name].answer(request)
     from conclave.checking.sizing import with_found_sizes

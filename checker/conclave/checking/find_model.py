@@ -16,6 +16,7 @@ from pathlib import Path
 from types import ModuleType
 from typing import Any
 
+from conclave.actors.actor import Actor
 from conclave.base.errors import ConclaveError, ModelMistake, Position, UsageError
 from conclave.base.sent_files import here
 from conclave.checking.sibling_modules import FromSource, forget_neighbors, neighboring_files, neighbors, package_of
@@ -103,8 +104,8 @@ def _named(module: ModuleType) -> dict[str, type[Model]]:
 
 
 def _models_in(module: ModuleType) -> list[type[Model]]:
-    """The models that a module defines: subclasses of ``Model`` with a rule, whose names are public."""
-    return [
+    """The models that a module defines: subclasses of ``Model`` with a rule, whose names are public; and its actors."""
+    return _actors_in(module) + [
         value
         for value in vars(module).values()
         if inspect.isclass(value)
@@ -113,6 +114,17 @@ def _models_in(module: ModuleType) -> list[type[Model]]:
         and value.rule_names
         and not value.__name__.startswith("_")
     ]
+
+
+def _actors_in(module: ModuleType) -> list[type[Model]]:
+    """The models of the classes of actors that a module defines, except for those that are only a party's code."""
+    kinds: list[Any] = [one for one in vars(module).values() if inspect.isclass(one) and issubclass(one, Actor)]
+    kinds = [one for one in kinds if one.__module__ == module.__name__ and not one.__name__.startswith("_")]
+    if not kinds:
+        return []
+    from conclave.actors.build import models_of
+
+    return models_of(tuple(dict.fromkeys(kinds)))
 
 
 def models_in_file(path: Path) -> list[type[Model]]:
@@ -147,7 +159,9 @@ def _in_file(path: Path, title: str) -> type[Model]:
     if len(concrete := [model for model in found if model not in refined]) == 1:
         return concrete[0]
     if not found:
-        raise UsageError(f"{path} defines no model: a subclass of conclave.Model with at least one @rule")
+        raise UsageError(
+            f"{path} defines no model: a subclass of conclave.Model with at least one @rule, or of conclave.Actor"
+        )
     names = " or ".join(f"{path}:{model.__name__}" for model in found)
     raise UsageError(f"{path} defines {len(found)} models; say which: {names}")
 

@@ -13,8 +13,10 @@ from typing import TYPE_CHECKING, Any
 from conclave.base.turns import INTERFACE
 
 if TYPE_CHECKING:
+    from conclave.actors.actor import Actor, Actors
     from conclave.language.model import Model
     from conclave.reports.standalone.standalone_page import StandalonePage
+    from conclave.runs.trace import Trace
     from conclave.runs.verdict import Run
     from conclave.systems.conformance.conform import Conformance
 
@@ -28,7 +30,7 @@ _ANY_ENGINE = _Unchosen("explorer")
 
 @INTERFACE.taken_by
 def check(
-    model: type[Model] | Model | str | PathLike[str],
+    model: type[Model | Actor] | Model | str | PathLike[str],
     *,
     properties: str | Sequence[str] = (),
     engine: str = _ANY_ENGINE,
@@ -86,8 +88,9 @@ def check(
     return run
 
 
-def _found(model: type[Model] | Model | str | PathLike[str]) -> tuple[str, type[Model]]:
+def _found(model: type[Model | Actor] | Model | str | PathLike[str]) -> tuple[str, type[Model]]:
     """What a model is called, and its class."""
+    from conclave.actors.actor import Actor
     from conclave.base.errors import UsageError
     from conclave.checking.find_model import find_model, forget_edited
     from conclave.language.model import Model
@@ -97,9 +100,13 @@ def _found(model: type[Model] | Model | str | PathLike[str]) -> tuple[str, type[
     if isinstance(model, str):
         forget_edited()
         return model, find_model(model)
+    if isinstance(model, type) and issubclass(model, Actor):
+        from conclave.actors.build import model_class
+
+        return model.__name__, model_class(model)
     kind = model if isinstance(model, type) else type(model)
     if not issubclass(kind, Model):
-        raise UsageError(f"{model!r} is no model: give a class derived from Model, a shipped name, or a path")
+        raise UsageError(f"{model!r} is no model: give a class derived from Model or Actor, a shipped name, or a path")
     return kind.__name__, kind
 
 
@@ -117,7 +124,7 @@ def _bound(model: object, name: str, kind: type[Model], parameters: Mapping[str,
 
 
 @INTERFACE.taken_by
-def explore(model: type[Model] | Model | str | PathLike[str], **asked: Any) -> StandalonePage:
+def explore(model: type[Model | Actor] | Model | str | PathLike[str], **asked: Any) -> StandalonePage:
     """One page that explores a model by itself, as ``conclave explore --output`` writes it::
 
         explore("bully", n=3, crashes=1).save("bully.html")
@@ -137,7 +144,7 @@ def explore(model: type[Model] | Model | str | PathLike[str], **asked: Any) -> S
 
 
 @INTERFACE.taken_by
-def assert_holds(model: type[Model] | Model | str | PathLike[str], *properties: str, **asked: Any) -> None:
+def assert_holds(model: type[Model | Actor] | Model | str | PathLike[str], *properties: str, **asked: Any) -> None:
     """Raise ``AssertionError`` unless these properties hold, or all if none is named::
 
         def test_uniqueness():
@@ -157,7 +164,7 @@ def assert_holds(model: type[Model] | Model | str | PathLike[str], *properties: 
 
 @INTERFACE.taken_by
 def conformance(
-    model: type[Model] | Model | str | PathLike[str],
+    model: type[Model | Actor] | Model | str | PathLike[str],
     system: Callable[..., Any],
     *,
     steps: int = 50_000,
@@ -204,3 +211,15 @@ def conformance(
         is_class = not isinstance(model, str | PathLike)
         raise AssertionError(failure_text(pair, found, name, is_class)) from found.__cause__
     return found
+
+
+def replay(trace: Trace) -> Actors:
+    """Take a counterexample of an ``Actor`` with live objects, and return these.
+
+    They run in this thread: they print, log, raise and stop at breakpoints as in any program::
+
+        actors = replay(check(Raft, crashes=1).violated["uniqueness"].trace)
+    """
+    from conclave.actors.replay import replay
+
+    return replay(trace)

@@ -64,6 +64,8 @@ def verdict_as_dict(verdict: Verdict) -> dict[str, Any]:
         found["loop_start"] = verdict.trace.loop_start
     if verdict.trace is not None:
         found["initial"] = initial_as_dict(verdict.trace)
+    if verdict.trace is not None and any(step.output for step in verdict.trace):
+        found["output"] = [list(step.output) for step in verdict.trace]
     if verdict.reason:
         found["reason"] = verdict.reason
     if verdict.why:

@@ -37,8 +37,10 @@ def run(chosen: argparse.Namespace) -> int:
     from conclave.checking.engine import ask
     from conclave.checking.find_model import find_model
     from conclave.checking.simplify_counterexample import retold
+    from conclave.checking.sizing import fitted
     from conclave.language.parameter_words import bind, parse_parameters, title_of
     from conclave.language.sizes import roomy
+    from conclave.language.tables import has_tables
     from conclave.reports.live.server import serve
     from conclave.reports.live.session import Session
     from conclave.runs.choose import state_properties
@@ -61,7 +63,7 @@ def run(chosen: argparse.Namespace) -> int:
         return _write(chosen.output, explore(chosen.model, **values))
     try:
         serve(
-            Session(roomy(bound), properties, check),
+            Session(roomy(fitted(bound) if has_tables(bound) else bound), properties, check),
             title,
             summary,
             chosen.port,

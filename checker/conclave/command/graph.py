@@ -35,9 +35,11 @@ def run(chosen: argparse.Namespace) -> int:
     """Do it; the exit status."""
     from conclave.base.errors import UsageError
     from conclave.checking.find_model import find_model
+    from conclave.checking.sizing import fitted
     from conclave.command.write_reports import check_picture, write_file, write_picture
     from conclave.language.parameter_words import bind, parse_parameters, title_of
     from conclave.language.sizes import roomy
+    from conclave.language.tables import has_tables
     from conclave.reports.small_graph import fold, reachable_graph
 
     kind = Path(chosen.output).suffix
@@ -50,7 +52,7 @@ def run(chosen: argparse.Namespace) -> int:
     model = find_model(chosen.model)
     bound = bind(model, parse_parameters(model, chosen.parameters))
     title = title_of(chosen.model, bound)
-    graph = reachable_graph(roomy(bound), title, chosen.most)
+    graph = reachable_graph(roomy(fitted(bound) if has_tables(bound) else bound), title, chosen.most)
     if chosen.fold:
         graph = fold(graph)
     (write_picture if is_picture else write_file)(chosen.output, kinds[kind](graph))

@@ -52,6 +52,7 @@ _MODULES = {
     "diff": "diff",
     "new": "new",
     "mutate": "mutate",
+    "serve": "serve",
     "explain": "explain",
     "explore": "explore",
     "chance": "chance",

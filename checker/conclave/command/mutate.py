@@ -43,9 +43,12 @@ def run(chosen: argparse.Namespace) -> int:
     from conclave.checking.find_model import find_model
     from conclave.command.progress import load_kernels
     from conclave.language.parameter_words import parse_parameters
+    from conclave.language.tables import has_tables
     from conclave.reports.mutants_text import mutants_text
 
     model = find_model(chosen.model)
+    if has_tables(model):
+        raise UsageError("mutate changes the rules of a model; an Actor has none, so use a mutation tester for Python")
     parse_parameters(model, chosen.parameters)
     parameters = dict(word.split("=", 1) for word in chosen.parameters)
     configurations, mutants = _configurations(chosen), mutants_of(model)

@@ -1,6 +1,7 @@
 """What one may import from ``conclave`` itself."""
 
-from conclave.command.api import assert_holds, check, conformance, explore
+from conclave.actors.actor import Actor
+from conclave.command.api import assert_holds, check, conformance, explore, replay
 from conclave.language.clocks import Clocks
 from conclave.language.coordination import Coordination
 from conclave.language.counters import Counter
@@ -71,6 +72,7 @@ __all__ = [
     "EX",
     "FIFO",
     "UNLIMITED",
+    "Actor",
     "Among",
     "Anything",
     "Bag",
@@ -125,6 +127,7 @@ __all__ = [
     "recoverable",
     "refines",
     "release",
+    "replay",
     "rule",
     "step",
     "step_property",

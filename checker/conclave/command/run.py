@@ -22,6 +22,7 @@ from conclave.language.lemmas import is_explained, lemmas_for
 from conclave.language.marks import MEASURE, marked_names
 from conclave.language.parameter_words import shown_parameters
 from conclave.language.properties import Scope
+from conclave.language.tables import has_tables
 from conclave.runs.request import Option, Request
 from conclave.runs.verdict import Outcome, Run
 
@@ -63,6 +64,9 @@ def add_to(commands: Any) -> None:
         action="store_true",
         help="draw a counterexample as a sequence diagram, also where steps are listed",
     )
+    command.add_argument(
+        "--debug", action="store_true", help="for an Actor: replay the first counterexample under Python's debugger"
+    )
     add_watch(command)
     add_outputs(command, "of_run")
     command.set_defaults(action=run)
@@ -103,6 +107,8 @@ def run(chosen: argparse.Namespace) -> int:
             bound = bind(model, parse_parameters(model, chosen.parameters))
     except GaveUp as problem:
         raise UsageError(f"{problem}, while {chosen.model} was being loaded; give more with --seconds") from None
+    if chosen.debug and not has_tables(model):
+        raise UsageError("--debug replays the code of an Actor; for a model, --all shows what each step changes")
     with deadline.paused():
         load_kernels(quiet=chosen.json)
     with watching(quiet=chosen.json, everything=chosen.all, diagram=chosen.diagram) as live:
@@ -137,7 +143,18 @@ def run(chosen: argparse.Namespace) -> int:
         write_run(chosen, result)
     finally:  # what cannot be written keeps nothing back
         _print(chosen, result, live.told)
+    if chosen.debug:
+        _debug(result)
     return EXPECTED if result.holds and not result.interrupted else DIFFERENT
+
+
+def _debug(run: Run) -> None:
+    from conclave.actors.replay import debug
+    from conclave.command.show import counterexamples
+
+    for verdict in counterexamples(run, False, ())[1]:
+        assert verdict.trace is not None
+        debug(verdict.trace)
 
 
 def _with_hint(request: Request, run: Run) -> Run:

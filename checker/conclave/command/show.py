@@ -9,6 +9,7 @@ from typing import Any
 from conclave.command.terminal import filled, fits_terminal, paint, terminal_width
 from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR
+from conclave.language.tables import has_tables
 from conclave.language.warnings import EMPTY_MODEL, ModelWarning
 from conclave.runs.choose import state_properties, temporal_properties
 from conclave.runs.trace import Trace
@@ -123,7 +124,7 @@ def _run(verdict: Verdict, trace: Trace, everything: bool, diagram: bool) -> str
     """The counterexample as a diagram, step by step, or both."""
     has_words = _has_words(verdict.property, trace.model)
     runs = []
-    if everything or not has_words:
+    if everything or not has_words or has_tables(trace.model):  # what actors hold and print is in the list alone
         from conclave.reports.text import trace_text
 
         runs.append(trace_text(trace, terminal_width()))

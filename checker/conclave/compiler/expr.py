@@ -455,7 +455,7 @@ class Terms:
 
     def entry(self, column: Column, key: Expr) -> Expr:
         """The word that a column of a live table has for a key."""
-        if key.is_const and (column.table.total or key.data == NOT_ASKED):
+        if key.is_const and (column.table.is_total or key.data == NOT_ASKED):
             return self.int(column.word(key.data))
         return self._make(Op.ENTRY, Kind.INT, (key,), column, 0, (1 << BITS) - 1)
 

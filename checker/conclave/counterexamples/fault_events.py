@@ -6,6 +6,7 @@ from collections.abc import Callable, Iterator
 
 from conclave.counterexamples.why_lasso import names_of
 from conclave.language.model import State
+from conclave.language.tables import has_tables
 from conclave.language.types import Plain
 from conclave.runs.arrows import Arrow, Fate, arrows_of
 from conclave.runs.interpreter import Message
@@ -43,6 +44,8 @@ class Plights:
     def said(self, message: Message) -> str:
         """``VOTE (term=1)``; a message without a name by its content: ``the message 3``."""
         words = content_words(self.model, message)
+        if has_tables(self.model):  # the words are the repr of a Python object
+            return f"the message {words}" if not words[:1].isalpha() else words
         kind, _, rest = words.partition(", ")
         if "=" in kind or kind.lstrip("-").isdigit() or kind in ("True", "False"):
             return f"the message ({words})" if rest else f"the message {words}"

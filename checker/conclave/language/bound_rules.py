@@ -74,6 +74,8 @@ class Rule:
     counter: str | None = None
     """The variable that such a fault lowers, whether or not its method does so itself."""
     per: Per = Per.STEP
+    handler: Callable[..., Any] | None = None
+    """The method of an ``Actor`` that the rule stands for: what reports show as its source."""
 
     def group(self, arguments: Sequence[Argument]) -> Hashable | None:
         """What a step has in common with those that are one with it for fairness; None if it stands alone."""

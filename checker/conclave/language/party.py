@@ -30,11 +30,12 @@ class PartyType(IntType):
 class Parties(Domain[int]):
     """Several parties of one kind: a type, numbered after the nodes."""
 
-    def __init__(self, title: str, count: Bound, crashes: Bound, restarts: Bound) -> None:
+    def __init__(self, title: str, count: Bound, crashes: Bound, restarts: Bound, actor: Any = None) -> None:
         self.title = title
         self.count = count
         self.crashes = crashes
         self.restarts = restarts
+        self.actor = actor
 
     def resolve(self, known: Mapping[str, Any], model: Any) -> PartyType:
         start = _nodes(known, model)
@@ -71,21 +72,25 @@ class OneParty(Parties):
 
 
 @overload
-def Party(name: str, *, crashes: Bound = 0, restarts: Bound = 0) -> OneParty: ...
+def Party(name: str, *, crashes: Bound = 0, restarts: Bound = 0, actor: type | None = None) -> OneParty: ...
 @overload
-def Party(name: str, *, count: Bound, crashes: Bound = 0, restarts: Bound = 0) -> Parties: ...
-def Party(name: str, *, count: Bound | None = None, crashes: Bound = 0, restarts: Bound = 0) -> Parties:
+def Party(
+    name: str, *, count: Bound, crashes: Bound = 0, restarts: Bound = 0, actor: type | None = None
+) -> Parties: ...
+def Party(
+    name: str, *, count: Bound | None = None, crashes: Bound = 0, restarts: Bound = 0, actor: type | None = None
+) -> Parties:
     """Declare an external process: ``store = Party("store")``, or several: ``Store = Party("store", count=3)``.
 
     Everybody is up all the time, unless ``crashes`` says how many crashes there may be in a run, and ``restarts`` how
     many of them are followed by a restart (``UNLIMITED``: any number). ``forget_party`` and ``wake_party`` say what a
-    party loses and does then.
+    party loses and does then. In the body of an ``Actor``, ``actor`` is the class of the party's own code.
     """
     if not isinstance(name, str) or not name:
         raise mistake_here(f"{name!r} is no name of a party", 'write what reports are to call it: Party("store")')
     if count is None:
-        return OneParty(name, 1, crashes, restarts)
-    return Parties(name, count, crashes, restarts)
+        return OneParty(name, 1, crashes, restarts, actor)
+    return Parties(name, count, crashes, restarts, actor)
 
 
 def _nodes(known: Mapping[str, Any], model: Any) -> int:

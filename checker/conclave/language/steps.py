@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
+from conclave.language.tables import NumberedType
 from conclave.language.types import Plain, Type
 
 
@@ -17,6 +18,11 @@ class Argument:
 
     def __str__(self) -> str:
         return f"{self.name}={self.type.show(self.value)}"
+
+    @property
+    def is_told(self) -> bool:
+        """Whether reports show it: which way an actor goes is told by what it chooses."""
+        return not isinstance(self.type, NumberedType) or self.type.is_told
 
 
 @dataclass(frozen=True)

@@ -27,13 +27,14 @@ class Table:
     """``function(key)`` returns a row: numbers of these ``widths`` in bits.
 
     If it raises, whoever asks for the row fails: a step or a property is a model error there.
-    failure: what a page says then. total: for a function that never raises, how many keys there are; it costs less.
+    failure: what a page says then. is_total: whether the function never raises and may get any key, which
+    costs less.
     """
 
     def __init__(
-        self, function: Callable[[int], Sequence[int]], widths: Sequence[int], failure: str = "", total: int = 0
+        self, function: Callable[[int], Sequence[int]], widths: Sequence[int], failure: str = "", is_total: bool = False
     ) -> None:
-        self.function, self.widths, self.failure, self.total = function, widths, failure, total
+        self.function, self.widths, self.failure, self.is_total = function, widths, failure, is_total
         self.rows: dict[int, Sequence[int] | BaseException] = {}
         self.places: list[tuple[Column, int]] = []
         """For each field, the word that holds it and its lowest bit there."""
@@ -68,13 +69,13 @@ class Column:
     def word(self, key: int) -> int:
         """The word for a key."""
         table = self.table
-        if not 0 <= key < (table.total or 1 << BITS) or isinstance(row := table.row(key), BaseException):
+        if not 0 <= key < 1 << BITS or isinstance(row := table.row(key), BaseException):
             return 0
         return 1 + sum(value << at for value, (column, at) in zip(row, table.places, strict=True) if column is self)
 
     def known(self) -> dict[int, int]:
-        """The words of all rows that have been computed, or of all that there are in a total table."""
-        return {key: self.word(key) for key in range(self.table.total) or sorted(self.table.rows)}
+        """The words of all rows that have been computed."""
+        return {key: self.word(key) for key in sorted(self.table.rows)}
 
 
 def look_up(table: Table, key: int, place: int) -> int:
@@ -87,15 +88,19 @@ def look_up(table: Table, key: int, place: int) -> int:
 
 def has_tables(model: object) -> bool:
     """Whether a model, or a class of models, looks its steps up in live tables."""
-    return bool(getattr(model, "_has_tables", False))
+    return bool(getattr(model, "__conclave_tables__", False))
 
 
 @dataclass(frozen=True)
 class NumberedType(IntType):
-    """Numbers that stand for Python objects. words: shows one. parts: its attributes in words, if it has such."""
+    """Numbers that stand for Python objects. words: shows one.
+
+    changes: each attribute in which two differ, with both values. is_told: whether reports show it as an argument.
+    """
 
     words: Callable[[int], str] = field(compare=False)
-    parts: Callable[[int], dict[str, str]] | None = field(default=None, compare=False)
+    changes: Callable[[int, int], list[tuple[str, str, str]]] | None = field(default=None, compare=False)
+    is_told: bool = field(default=True, compare=False)
 
     def show(self, value: Plain) -> str:
         return self.words(value)

@@ -11,6 +11,9 @@ from conclave.language.properties import Property, Scope
 
 F = TypeVar("F", bound=Callable[..., Any])
 
+NEGATION = "__conclave_negation__"
+"""Where a goal that Conclave has made keeps its negation: models cannot call the tool's functions."""
+
 
 def reachable(function: F) -> F:
     """A property that holds if some run reaches a state in which the method returns True; a shortest one is shown."""
@@ -27,6 +30,9 @@ def witnesses_of(model: Model) -> list[Property]:
 
 
 def _never(goal: Callable[[Any], bool]) -> Callable[[Any], bool]:
+    if NEGATION in vars(goal):
+        return vars(goal)[NEGATION]  # type: ignore[no-any-return]
+
     def is_elsewhere(model: Any) -> bool:
         return not goal(model)
 

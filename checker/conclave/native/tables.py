@@ -16,7 +16,7 @@ _SPREAD, _SHIFT = 0x1E3779B97F4A7C15, 34
 _OFFSET = 2
 """Added to keys, which start at -1: 0 is an empty slot."""
 
-_Miss = ctypes.CFUNCTYPE(ctypes.c_int64, ctypes.c_int64, ctypes.c_void_p)
+_Miss = ctypes.CFUNCTYPE(None, ctypes.c_int64, ctypes.c_void_p)
 _Publish = ctypes.CFUNCTYPE(None, ctypes.c_void_p, ctypes.c_int64)
 
 _PROBE = f"""define internal void @publish(ptr %place, i64 %value) nounwind {{
@@ -24,6 +24,7 @@ _PROBE = f"""define internal void @publish(ptr %place, i64 %value) nounwind {{
   ret void
 }}
 define internal fastcc i64 @look_up(ptr %current, ptr %python, i64 %key) nounwind {{
+  br label %begin
 begin:
   %array = load atomic ptr, ptr %current acquire, align 8
   %mask = load i64, ptr %array, align 8
@@ -48,8 +49,8 @@ other:
   %empty = icmp eq i64 %found, 0
   br i1 %empty, label %miss, label %probe
 miss:
-  %learnt = call i64 %python(i64 %key, ptr @publish)
-  ret i64 %learnt
+  call void %python(i64 %key, ptr @publish)
+  br label %begin
 }}
 """
 
@@ -60,27 +61,28 @@ class HashedColumn:
     def __init__(self, column: Column) -> None:
         self._column = column
         self._words: dict[int, int] = {}
-        self._arrays = [_empty(256)]  # all are kept: a thread may still read an old one
+        self._arrays = [_empty(1 << 12)]  # all are kept: a thread may still read an old one
         self.current = ctypes.c_int64(ctypes.addressof(self._arrays[0]))
         self.callback = _Miss(self.miss)
 
-    def miss(self, key: int, address: int) -> int:
-        """The word of a key, which machine code finds by itself from here on. address: of ``publish``."""
+    def miss(self, key: int, address: int) -> None:
+        """Add the word of a key; machine code then looks again, also if Ctrl-C has ended this. address: of publish."""
         with PYTHON:
-            if key not in self._words:
-                publish, array = _Publish(address), self._arrays[-1]
-                self._words[key] = self._column.word(key)
-                self._put(array, key, publish)
-                if 8 * len(self._words) > len(array):
-                    self._arrays.append(array := _empty(4 * (len(array) - 2)))
-                    for one in self._words:
-                        self._put(array, one, publish)
-                    publish(ctypes.addressof(self.current), ctypes.addressof(array))
-            return self._words[key]
+            publish, array = _Publish(address), self._arrays[-1]
+            self._words[key] = self._column.word(key)
+            self._put(array, key, publish)
+            if 16 * len(self._words) > len(array):
+                array = _empty(4 * (len(array) - 2))
+                for one in self._words:
+                    self._put(array, one, publish)
+                self._arrays.append(array)
+            publish(ctypes.addressof(self.current), ctypes.addressof(array))
 
     def _put(self, array: ctypes.Array[ctypes.c_int64], key: int, publish: Callable[[int, int], None]) -> None:
         at = (key + _OFFSET) * _SPREAD % 2**64 >> _SHIFT & array[0]
         while array[at + 2]:
+            if array[at + 2] == key + _OFFSET:  # another thread has missed it, too
+                return
             at = at + 2 & array[0]
         array[at + 3] = self._words[key]
         publish(ctypes.addressof(array) + 8 * (at + 2), key + _OFFSET)

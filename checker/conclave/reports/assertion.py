@@ -7,7 +7,9 @@ from dataclasses import replace
 
 from conclave.checking.simplify_counterexample import retold
 from conclave.checking.suites.compare import Checked
+from conclave.language.tables import has_tables
 from conclave.reports.diagram_text import diagram_text
+from conclave.reports.text import trace_text
 from conclave.runs.verdict import Outcome, Run, Verdict
 
 WIDTH = 100
@@ -37,4 +39,6 @@ def _stories(verdicts: Iterable[Verdict]) -> Iterator[str]:
         if verdict.trace is not None:
             same = drawn.setdefault((str(verdict.trace.initial), *verdict.trace.names), verdict.property)
             picture = diagram_text(replace(verdict.trace, remark=""), WIDTH)
+            if has_tables(verdict.trace.model):  # what actors hold, print and raise is in the list alone
+                picture = f"{trace_text(verdict.trace, WIDTH)}\n\n{picture}"
             yield picture if same == verdict.property else f"(the same run as for {same})"

@@ -158,7 +158,7 @@ def box_text(step: TraceStep, most: int) -> str:
     Where there is no room for both, it is the name of the rule that is cut.
     """
     told = (0, 1, 2) if step.received is not None else (step.rule.about,)
-    rest = ", ".join(a.type.show(a.value) for k, a in enumerate(step.step.arguments) if k not in told)
+    rest = ", ".join(a.type.show(a.value) for k, a in enumerate(step.step.arguments) if k not in told and a.is_told)
     if not rest:
         return cut(printable(step.step.rule), most)
     return cut(f"{cut(printable(step.step.rule), max(most - len(rest) - 1, 6))} {printable(rest)}", most)

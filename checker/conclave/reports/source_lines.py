@@ -4,13 +4,18 @@ from __future__ import annotations
 
 import inspect
 import sys
+from collections.abc import Sequence
+from contextlib import nullcontext
 from dataclasses import dataclass
-from functools import lru_cache
+from functools import lru_cache, partial
 from types import CodeType, FrameType
 from typing import Any
 
+from conclave.actors.actor import Actor
+from conclave.actors.replay import classes_of, ready_for
 from conclave.base.errors import Position
 from conclave.language.model import Action, Model
+from conclave.language.tables import has_tables
 from conclave.runs.interpreter import Interpreter
 from conclave.runs.trace import Trace, TraceStep
 from conclave.runs.words import place_words
@@ -44,7 +49,7 @@ class SourceLines:
 
     def __init__(self, model: Model) -> None:
         self._interpreter = Interpreter(model)
-        self._methods = _methods_of(type(model))
+        self._methods = _methods_of(classes_of(model) if has_tables(model) else [type(model)])
 
     def of_trace(self, trace: Trace) -> list[tuple[Ran, ...]]:
         """For each step of the trace, the methods that ran, in the order in which they were entered."""
@@ -72,31 +77,35 @@ class SourceLines:
         files = {method.file for method in self._methods}
         seen: dict[tuple[str, int], None] = {}
         followed: set[FrameType] = set()
+        model = self._interpreter.model
 
         def follow(frame: FrameType, event: str, argument: Any) -> Any:
             code = frame.f_code
             if event == "call":
-                if code is not start and not (frame.f_back in followed and code.co_filename in files):
+                is_called = frame.f_back in followed or has_tables(model)
+                if code is not start and not (is_called and code.co_filename in files):
                     return None
                 followed.add(frame)
             elif event == "line":
                 seen.setdefault((code.co_filename, frame.f_lineno))
             return follow
 
-        before = sys.gettrace()
-        sys.settrace(follow)
-        try:
-            self._interpreter.perform(step.before, step.step)
-        finally:
-            sys.settrace(before)
+        perform = partial(self._interpreter.perform, step.before, step.step)
+        with ready_for(model, step) if has_tables(model) else nullcontext(perform) as take:
+            before = sys.gettrace()
+            sys.settrace(follow)
+            try:
+                take()
+            finally:
+                sys.settrace(before)
         return seen
 
 
-def _methods_of(model: type[Model]) -> list[MethodSource]:
-    """Every method that the classes of a model define, ``Model`` itself left out, as far as the source can be read."""
+def _methods_of(classes: Sequence[type]) -> list[MethodSource]:
+    """Every method that classes and their bases define, but for ``Model`` and ``Actor``, if its source can be read."""
     found = []
-    for base in model.__mro__:
-        if base in (Model, object):
+    for base in dict.fromkeys(base for one in classes for base in one.__mro__):
+        if base in (Model, Actor, object):
             continue
         for value in vars(base).values():
             if inspect.isfunction(value):

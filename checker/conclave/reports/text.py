@@ -71,6 +71,8 @@ def _step_lines(trace: Trace, step: TraceStep, margin: int) -> Iterator[tuple[st
     yield f"{step.number:>{margin}}  {f'({words})' if step.number in trace.aside else words}", indent + 4
     if step.number in trace.aside:
         return
+    for line in step.output:
+        yield printable(f"{'':{indent}}    {line}"), indent + 8
     for message in step.sent:
         yield f"{'':{indent}}    {sent_words(trace.model, message)}", indent + 6
     passed = budget_names(trace.model) | told_by_cuts(trace.model)

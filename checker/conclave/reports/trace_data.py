@@ -57,7 +57,7 @@ def trace_data(flow: Flow, is_whole: bool = False) -> dict[str, Any]:
 
 def _step_data(flow: Flow, step: TraceStep) -> dict[str, Any]:
     model = flow.trace.model
-    events = [sent_words(model, message) for message in step.sent]
+    events = [*map(printable, step.output), *(sent_words(model, message) for message in step.sent)]
     dropped = [
         f"{content_words(model, a.message)} from {short_node_name(model, a.message.source)} is dropped"
         for a in flow.arrows

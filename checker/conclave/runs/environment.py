@@ -90,7 +90,8 @@ def _may_happen(model: Model, rule: Rule) -> bool:
 
 def belongs_to_environment(rule: Rule) -> bool:
     """Whether the rule comes with the language (a mix-in or a link), not with the algorithm."""
-    return rule.function is None or rule.function.__module__.startswith("conclave.language.")
+    shared = ("conclave.language.", "conclave.actors.") if rule.kind is RuleKind.FAULT else "conclave.language."
+    return rule.function is None or rule.function.__module__.startswith(shared)
 
 
 def scope_in_words(model: Model) -> str:

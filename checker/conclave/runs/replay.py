@@ -56,9 +56,12 @@ def replay_in(model: Model, trace: Trace) -> Trace:
     rules = {rule.name: rule for rule in model.rules}
     steps = []
     for one in trace:
-        given = zip(taken_by(model, rules[one.step.rule]), one.step.arguments, strict=True)
-        steps.append(Step(one.step.rule, tuple(Argument(name, of, old.value) for (name, of), old in given)))
-    return replace(replay(model, trace.initial, steps, trace.loop_start), remark=trace.remark)
+        given = {old.name: old.value for old in one.step.arguments}
+        taken = taken_by(model, rules[one.step.rule])  # a larger model of actors may have more to choose from
+        steps.append(Step(one.step.rule, tuple(Argument(name, of, given.get(name, of.first)) for name, of in taken)))
+    values = zip(model.variables.values(), trace.initial, strict=True)
+    initial = tuple(value if value in of else of.first for of, value in values)  # and more timers
+    return replace(replay(model, initial, steps, trace.loop_start), remark=trace.remark)
 
 
 def taken_by(model: Model, rule: Rule) -> list[tuple[str, Type]]:
@@ -77,6 +80,8 @@ def trace_step(model: Model, rule: Rule, number: int, before: State, outcome: St
     if rule.network is not None:
         target, source, content = (argument.value for argument in outcome.step.arguments[:3])
         received = Message(rule.network, source, target, content)
+    tell = getattr(model, "__conclave_output__", None)
+    output = () if tell is None else tell(rule, outcome.step, before, number)
     return TraceStep(
-        number, outcome.step, rule, before, outcome.state, received, outcome.sent, changes, actor, outcome.fault
+        number, outcome.step, rule, before, outcome.state, received, outcome.sent, changes, actor, outcome.fault, output
     )

@@ -15,6 +15,7 @@ from conclave.language.data_types import UnionType
 from conclave.language.model import Model, Rule, State
 from conclave.language.rules import RuleKind
 from conclave.language.steps import Step
+from conclave.language.tables import NumberedType
 from conclave.language.types import MapType, Plain, RecordType, Type
 from conclave.runs.interpreter import Message
 from conclave.runs.parties import node_type
@@ -52,6 +53,8 @@ class TraceStep:
     changes: tuple[Change, ...]
     actor: Plain | None
     fault: ModelFault | None = None
+    output: tuple[str, ...] = ()
+    """What the code of an actor chooses, prints, logs and raises in the step, in lines."""
 
     @property
     def is_fault_of_environment(self) -> bool:
@@ -158,4 +161,6 @@ def _differences(of: Type, old: Plain, new: Plain, place: str, variable: str, ke
             for (field, part), x, y in zip(of.fields, old, new, strict=True)
             for change in _differences(part, x, y, f"{place}.{field}", variable, keys)
         ]
+    if isinstance(of, NumberedType) and of.changes is not None:
+        return [Change(f"{place}.{name}", variable, x, y, keys) for name, x, y in of.changes(old, new)]
     return [Change(place, variable, of.show(old), of.show(new), keys)]

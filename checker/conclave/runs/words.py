@@ -90,7 +90,7 @@ def value_words(of: Type, value: Plain) -> str:
 
 def step_words(model: Model, step: TraceStep) -> str:
     """The step as a call; for a step on a message, the message is told in words: ``on_vote(i=0) takes 3 from 2``."""
-    arguments = step.step.arguments
+    arguments = [one for one in step.step.arguments if one.is_told]
     if step.received is None:
         return printable(f"{step.step.rule}({', '.join(str(a) for a in arguments)})")
     source = short_node_name(model, step.received.source)

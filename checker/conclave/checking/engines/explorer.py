@@ -12,6 +12,7 @@ from conclave.base.deadline import GaveUp, NoProcessor, end_alarm, uninterrupted
 from conclave.base.errors import UsageError
 from conclave.checking.engine import EXPLORER, Engine
 from conclave.checking.unknown_verdicts import not_compiled, nothing_known
+from conclave.language.tables import has_tables
 from conclave.runs.memory_limit import more_memory
 from conclave.runs.request import Option, Request
 from conclave.runs.verdict import Run
@@ -76,7 +77,7 @@ class ExplorerEngine(Engine):
                 not needs_all,
                 _persistence(request),
                 None if tell is None else lambda found, k: tell(violation_of(found, k)),
-                may_reduce=not (request.option(NO_SYMMETRY) or bounds or chances),
+                may_reduce=not (request.option(NO_SYMMETRY) or bounds or chances or has_tables(request.model)),
             )
         except NoProcessor as problem:
             return nothing_known(request, self.name, f"{problem}; give more with --seconds, or leave --cluster out")

@@ -9,7 +9,7 @@ import sys
 from collections.abc import Iterator, Sequence
 from concurrent.futures import Future, ProcessPoolExecutor, wait
 from concurrent.futures.process import BrokenProcessPool
-from contextlib import contextmanager, suppress
+from contextlib import contextmanager
 from dataclasses import dataclass, replace
 
 from conclave.base.cores import usable_cores
@@ -25,6 +25,7 @@ from conclave.checking.suites.worker_results import from_bytes, to_bytes
 from conclave.language.links import NoEffect
 from conclave.language.model import Model
 from conclave.language.parameter_words import bind, parameters_of_table
+from conclave.language.tables import has_tables
 from conclave.language.warnings import ModelWarning, warn
 from conclave.runs.choose import choose
 from conclave.runs.request import Request
@@ -131,16 +132,17 @@ def check_all(configurations: Sequence[Configuration], plan: Plan, processes: in
             if left and checked.interrupted:
                 raise KeyboardInterrupt
         return
-    for name in {one.model for one in configurations}:
-        with suppress(ConclaveError):  # told of each configuration
-            find_model(name)  # once, for all processes: what is in the file now
+    is_passed_on = [_can_pass_on(one) for one in configurations]  # loads once, for all processes, what is in a file now
     shared = replace(plan, memory=plan.memory // count)
     with processes_for(count) as pool:
         with uninterrupted():  # children are made here: one that is interrupted before it ignores that may hang
-            futures = [pool.submit(_check_and_pass_on, one, shared) for one in configurations]
+            futures = [
+                pool.submit(_check_and_pass_on, one, shared) if passed else None
+                for one, passed in zip(configurations, is_passed_on, strict=True)
+            ]
         for one, future in zip(configurations, futures, strict=True):
             try:
-                yield _received(one, future)
+                yield check_one(one, shared) if future is None else _received(one, future)
             except BrokenProcessPool:
                 yield _check_alone(one, shared)
 
@@ -149,7 +151,7 @@ def _check_on_cluster(configurations: Sequence[Configuration], plan: Plan) -> It
     """Check configurations on the machines of a cluster, those first that take the longest."""
     from conclave.base.machines import machines
 
-    with_model = [number for number, one in enumerate(configurations) if _has_model(one)]
+    with_model = [number for number, one in enumerate(configurations) if _can_pass_on(one)]
     with machines(plan.cluster, files_read()) as there:
         shared = replace(plan, memory=there.memory(plan.memory))
         futures = {
@@ -163,11 +165,10 @@ def _check_on_cluster(configurations: Sequence[Configuration], plan: Plan) -> It
                 yield Checked(one, None, (), _KILLED)
 
 
-def _has_model(configuration: Configuration) -> bool:
-    """Whether there is a model to be checked; its files are known then."""
+def _can_pass_on(configuration: Configuration) -> bool:
+    """Whether there is a model that another process can check; its files are known then."""
     try:
-        find_model(configuration.model)
-        return True
+        return not has_tables(find_model(configuration.model))  # the runs of actors are numbers of one process
     except ConclaveError:  # told when it is checked, which ends at once
         return False
 

@@ -26,6 +26,7 @@ from conclave.checking.suites.check_suites import Plan, check_all, model_of
 from conclave.checking.suites.compare import Checked, compare, compare_opinions
 from conclave.checking.suites.suite import UNTIL, Configuration
 from conclave.checking.suites.worker_results import from_bytes, to_bytes
+from conclave.language.tables import has_tables
 
 MOST = 64 << 20
 """Bytes of all that is kept; what was not asked for the longest time goes first."""
@@ -73,6 +74,8 @@ def _place(configuration: Configuration, plan: Plan) -> Path | None:
 def _files(model: str) -> tuple[Path, ...] | None:
     """The files that tell all that the answers about a model depend on, if there are such."""
     try:
+        if has_tables(find_model(model)):  # the runs of actors are numbers that only one process knows
+            return None
         found = dependencies_of(find_model(model))
     except ConclaveError:  # told when it is checked
         return None

@@ -7,6 +7,7 @@ from functools import cached_property
 from typing import Any
 
 from conclave.base.errors import ConclaveError
+from conclave.language.tables import has_tables
 from conclave.reports.live.walk import Walk
 from conclave.reports.markup import NOTHING, Markup, element, packed
 from conclave.reports.standalone.standalone_page import StandalonePage, standalone_page
@@ -56,6 +57,8 @@ def explorer_of(run: Run, identity: str = "explorer", is_held: bool = True) -> E
     """What a report about a run has; None where it shows no steps that one could leave. is_held: with the page."""
     if all(verdict.trace is None for verdict in run.verdicts):
         return None
+    if has_tables(run.model) and not (run.figures and run.figures.complete):
+        is_held = False  # a page cannot call Python for the steps that the search has not taken
     try:
         page = standalone_page(run.name, run.model, lambda names: run, MOST_STEPS) if is_held else None
     except ConclaveError:

@@ -15,6 +15,7 @@ from conclave.compiler.system import count_initial
 from conclave.language.model import Model
 from conclave.language.parameter_words import title_of
 from conclave.language.properties import NO_MODEL_ERROR
+from conclave.language.tables import has_tables
 from conclave.language.warnings import warnings_of
 from conclave.reports.live.live_page import client, live_page
 from conclave.reports.live.walk import MOST_INITIAL, Walk
@@ -65,6 +66,10 @@ def standalone_page(
     """
     unclaimed, title = not_claimed(type(model)), title_of(name, model)
     properties = [one for one in state_properties(model) if one.name not in unclaimed]
+    if has_tables(model):
+        from conclave.checking.actor_verdicts import with_all_steps
+
+        model = with_all_steps(model, [one.name for one in properties])
     system, most = compile_model(model, properties), most or MOST_STEPS
     if len(system.instances) > most:
         raise UsageError(

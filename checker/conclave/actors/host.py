@@ -1,0 +1,227 @@
+"""An actor on a real network: asyncio, a TCP connection to each other actor, and a file as its disk.
+
+It keeps what the checker assumes: a step is not interrupted, the disk is durable before a later message leaves, and
+the messages of a link stay in order. Nothing is encrypted or authenticated.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import logging
+import os
+import random
+from collections.abc import Callable, Hashable, Sequence
+from contextlib import suppress
+from pathlib import Path
+from typing import Any
+
+from conclave.actors.cast import Cast
+from conclave.actors.runtime import Runtime
+from conclave.actors.wire import Codec, Malformed
+from conclave.base.errors import UsageError
+
+Address = tuple[str, int]
+
+MOST_BYTES = 1 << 20
+"""The longest message."""
+_BACKLOG = 1000
+"""Messages that may wait for one link; further ones are lost."""
+_SILENCE = 5
+"""Ticks without a sign of life after which another actor is suspected."""
+
+log = logging.getLogger("conclave")
+
+
+class Host(Runtime):
+    """Runs one node or party. addresses: of all. tick, patience (for the others, at first): in seconds."""
+
+    def __init__(
+        self, cast: Cast, me: int, addresses: Sequence[Address], file: Path, tick: float, patience: float
+    ) -> None:
+        self._codec, self._file = Codec(set(cast.kinds)), file
+        self._addresses, self._tick, self._patience = addresses, tick, patience
+        super().__init__(cast, me, self._load())
+        self._timers: dict[Hashable, asyncio.TimerHandle] = {}
+        self._outboxes = [asyncio.Queue[bytes](_BACKLOG) for _ in addresses]
+        self._connected = [asyncio.Event() for _ in addresses]
+        self._incoming: set[asyncio.StreamWriter] = set()
+        self._has_started, self._has_failed = asyncio.Event(), asyncio.Event()
+        self._failure: BaseException | None = None
+        self._heard = [0.0] * len(addresses)
+        self._epoch = 0.0
+        self._told: Any = None, 0
+        self.end_request(is_answered=True)
+
+    async def run(self) -> None:
+        """Until it is cancelled, or a handler raises: that is raised here."""
+        self._loop = asyncio.get_running_loop()
+        host, port = self._addresses[self.me]
+        try:
+            server = await asyncio.start_server(self._listen, host, port, limit=MOST_BYTES)
+        except OSError as problem:
+            raise UsageError(f"cannot listen on {host}:{port}: {problem.strerror}; choose another port") from None
+        log.info("%s listens on %s:%d", self.cast.names[self.me], host, port)
+        links = [asyncio.create_task(self._link(j)) for j in range(self.cast.size)]
+        try:
+            if self._saved is None:  # as under the checker, nothing is lost because its receiver starts a little later
+                with suppress(TimeoutError):
+                    await asyncio.wait_for(asyncio.gather(*(one.wait() for one in self._connected)), self._patience)
+            self._heard = [self._loop.time()] * self.cast.size
+            self._step(self.start, self._saved is not None)
+            self._has_started.set()
+            await self._has_failed.wait()
+            assert self._failure is not None
+            raise self._failure
+        finally:
+            self._has_failed.set()
+            self._has_started.set()
+            for link in links:
+                link.cancel()
+            for timer in self._timers.values():
+                timer.cancel()
+            server.close()
+            for connection in self._incoming:
+                connection.close()
+            await asyncio.gather(*links, return_exceptions=True)
+
+    def _step(self, handler: Callable[..., None], *arguments: Any) -> None:
+        if self._has_failed.is_set():
+            return
+        try:
+            handler(*arguments)
+            self._save()
+        except Exception as failure:  # half a step has been taken: only a crash makes that harmless
+            self._failure = failure
+            self._has_failed.set()
+            return
+        assert self.actor is not None
+        if (now := (self.actor.leader, self.actor.term)) != self._told:
+            leader, term = self._told = now
+            does = (
+                "leads" if leader == self.me else "knows of no leader" if leader is None else f"follows node {leader}"
+            )
+            log.info("%s %s%s", self.cast.names[self.me], does, f" in term {term}" if term else "")
+
+    # The disk.
+
+    def _load(self) -> dict[Any, Any]:
+        try:
+            self._saved: bytes | None = self._file.read_bytes()
+            disk = self._codec.decode(self._saved)
+        except FileNotFoundError:
+            self._saved, disk = None, {}
+        except (OSError, Malformed) as problem:
+            raise UsageError(f"the disk {self._file} cannot be read: {problem}") from None
+        if not isinstance(disk, dict) or not self._file.parent.is_dir():
+            raise UsageError(f"{self._file} cannot be the disk of an actor: name a new file in a folder that exists")
+        return disk
+
+    def _save(self) -> None:
+        data = self._codec.encode(self.disk)
+        if data == self._saved:
+            return
+        new = self._file.with_name(f"{self._file.name}.new")
+        with new.open("wb") as file:
+            file.write(data)
+            file.flush()
+            os.fsync(file.fileno())
+        new.replace(self._file)
+        folder = os.open(self._file.parent, os.O_RDONLY)
+        try:
+            os.fsync(folder)
+        finally:
+            os.close(folder)
+        self._saved = data
+
+    # The network. A line is [sender, message], or [sender] as a sign of life.
+
+    def send(self, target: int, message: Any) -> None:
+        line = self._codec.encode([self.me, message])
+        self._save()
+        if len(line) > MOST_BYTES:
+            log.warning("dropped a message to %s: it has more than %d bytes", self.cast.names[target], MOST_BYTES)
+        elif self._outboxes[target].full():
+            log.warning("dropped a message to %s: %d are waiting already", self.cast.names[target], _BACKLOG)
+        else:
+            self._outboxes[target].put_nowait(line)
+
+    async def _link(self, target: int) -> None:
+        """Pass on what is sent to one actor. While that is down, it is lost."""
+        outbox, line = self._outboxes[target], b""
+        while True:
+            with suppress(OSError):
+                async with asyncio.timeout(max(_SILENCE * self._tick, 1)):
+                    reader, writer = await asyncio.open_connection(*self._addresses[target])
+                self._connected[target].set()
+                try:
+                    while not reader.at_eof():
+                        writer.write(line or self._codec.encode([self.me]))
+                        line = b""
+                        await writer.drain()
+                        with suppress(TimeoutError):
+                            async with asyncio.timeout(self._tick):
+                                line = await outbox.get()
+                    continue  # it may be back already
+                finally:
+                    writer.close()
+            line = b""
+            while not outbox.empty():
+                outbox.get_nowait()
+            await asyncio.sleep(self._tick / 4)
+
+    async def _listen(self, reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
+        self._incoming.add(writer)
+        is_too_long = False
+        with suppress(OSError, asyncio.IncompleteReadError, asyncio.CancelledError):
+            await self._has_started.wait()
+            while not self._has_failed.is_set():
+                try:
+                    line = await reader.readuntil()
+                except asyncio.LimitOverrunError as problem:
+                    if not is_too_long:
+                        log.warning("dropped a message of more than %d bytes", MOST_BYTES)
+                    is_too_long = True
+                    await reader.readexactly(problem.consumed)
+                    continue
+                if not is_too_long:
+                    self._arrive(line)
+                is_too_long = False
+        self._incoming.discard(writer)
+        writer.close()
+
+    def _arrive(self, line: bytes) -> None:
+        try:
+            match self._codec.decode(line):
+                case [int(sender), *message] if len(message) < 2 and 0 <= sender < self.cast.size:
+                    self._heard[sender] = self._loop.time()
+                case _:
+                    raise Malformed("it is not [sender, message]")
+        except Malformed as problem:
+            log.warning("dropped a malformed message: %s", problem)
+            return
+        if message:
+            self._step(self.deliver, int(sender), message[0])
+
+    # What else an actor gets.
+
+    def start_timer(self, name: Hashable, ticks: int | None) -> None:
+        self.cancel_timer(name)
+        seconds = self._tick * (random.uniform(1, 3) if ticks is None else ticks)
+        self._timers[name] = self._loop.call_later(seconds, self._step, self.expire, name)
+
+    def cancel_timer(self, name: Hashable) -> None:
+        if name in self._timers:
+            self._timers.pop(name).cancel()
+
+    def choose(self, options: Sequence[Any]) -> int:
+        return random.randrange(len(options))
+
+    def suspects(self, j: int) -> bool:
+        return self._loop.time() - self._heard[j] > _SILENCE * self._tick
+
+    def now(self) -> int:
+        self._epoch = self._epoch or self._loop.time()
+        return int((self._loop.time() - self._epoch) / self._tick)
+
+    def end_request(self, is_answered: bool) -> None:
+        self.request_number = random.SystemRandom().getrandbits(52)

@@ -1,0 +1,384 @@
+"""What actors do by themselves: their states, and what comes of an event in a state. Python takes each such step once.
+
+An actor is never copied. It is brought into a state by a replay of the moves that first led there, which also tests
+that it is deterministic. Nothing here knows of other actors, of links or of the engines.
+"""
+
+from __future__ import annotations
+
+import sys
+import traceback
+import weakref
+from collections import Counter
+from collections.abc import Callable, Hashable, Iterator, Sequence
+from contextlib import closing
+from copy import deepcopy
+from dataclasses import dataclass, field
+from typing import Any, NamedTuple
+
+from conclave.actors.actor import defines, state_of
+from conclave.actors.cast import Cast
+from conclave.actors.frames import Unseen
+from conclave.actors.process import Event, Kind, Message, Move, Process, disk_picture
+from conclave.actors.sandbox import SECONDS, Endless, Watch, silenced, watched
+from conclave.actors.shared import SharedData, is_python
+from conclave.actors.snapshot import Snapshot, attributes_of
+from conclave.actors.words import parts_of, words
+from conclave.base.errors import ModelFault, ModelMistake, Position
+from conclave.language.source_places import is_tool, place_of_class, position_of
+from conclave.language.tables import PYTHON
+
+MOST_CHOICES = 256
+"""The most ways in which one step may go."""
+_OUTPUT_LINES = 40
+_FIRST_STEPS = 100
+"""After each of so many steps, shared data is looked at; later, only as often as takes a part of the time."""
+
+
+@dataclass(eq=False)
+class Local:
+    """A state of one node or party. It was first reached by ``move`` from ``parent``, after ``depth`` moves.
+
+    size: how many objects it consists of. timers: those that run, and whether each counts ticks.
+    """
+
+    me: int
+    key: Hashable
+    parent: Local | None
+    move: Move | None
+    depth: int
+    size: int
+    is_running: bool
+    timers: dict[Hashable, bool]
+    leader: int | None
+    term: int
+    steps: dict[Event, Step] = field(default_factory=dict)
+
+    def history(self) -> list[Move]:
+        """The moves that lead here."""
+        moves, at = [], self
+        while at.parent is not None and at.move is not None:
+            moves.append(at.move)
+            at = at.parent
+        return moves[::-1]
+
+
+class Outcome(NamedTuple):
+    """What comes of a move, or of none. after: None if the actor fails, or leaves its bound.
+
+    ticks: the timers that are set. options: how many each ``choose`` had.
+    """
+
+    move: Move | None
+    after: Local | None
+    sent: tuple[tuple[int, Message], ...] = ()
+    ticks: tuple[tuple[Hashable, int], ...] = ()
+    output: tuple[str, ...] = ()
+    failure: ModelFault | None = None
+    options: tuple[int, ...] = ()
+
+    def is_idle(self, before: Local) -> bool:
+        """Whether a timer expires to no effect, as one does that polls: that is no step."""
+        is_timeout = self.move is not None and self.move.event.kind is Kind.TIMEOUT
+        return is_timeout and self.after is before and not self.sent and not self.ticks
+
+
+class Step(NamedTuple):
+    """What can come of an event: an outcome for each way to choose, and ``cuts``, those with a crash on the way."""
+
+    outcomes: tuple[Outcome, ...]
+    cuts: tuple[Outcome, ...]
+    asks_detector: bool
+    looks_around: bool
+    """Whether it asks the detector or the clock."""
+
+
+class Behavior:
+    """All that is known of the actors of a cast. may_crash: for each, whether a crash may cut its steps short."""
+
+    def __init__(self, cast: Cast, may_crash: Sequence[bool]) -> None:
+        self.cast, self.may_crash = cast, may_crash
+        self.shared = SharedData(set(cast.kinds))
+        self.watch = Watch(self.shared)
+        self.states: dict[Hashable, Local] = {}
+        self.work = 0
+        """Objects pictured so far: a measure of effort that does not depend on the machine."""
+        self.makes_requests = False
+        self._messages: dict[Hashable, Message] = {}
+        self._live: dict[Local, Process] = {}
+        self._parts: dict[Local, dict[str, str]] = {}
+        self._awaits: dict[Hashable, bool] = {}
+        self._steps = self._checked_at = 0
+        self.unborn = [self._local(Process(cast, me), None, None) for me in range(cast.size)]
+        weakref.finalize(self, _close_all, self._live)
+
+    def step(self, local: Local, event: Event) -> Step:
+        """What can come of an event. Raises ``ModelMistake`` where the code does what cannot be checked."""
+        if event.now > self.cast.values["last_tick"]:
+            return Step((Outcome(None, None),), (), False, True)
+        plain = event._replace(suspected=0, now=0)
+        found = local.steps.get(plain)
+        if found is None or found.looks_around:
+            found = local.steps.get(event)
+        if found is None:
+            with PYTHON, silenced() as output:
+                found = self._step(local, event, output)
+            local.steps[event if found.looks_around else plain] = found
+        return found
+
+    def _step(self, local: Local, event: Event, output: Any) -> Step:
+        outcomes: list[Outcome] = []
+        cuts: dict[Hashable, Outcome] = {}
+        waiting, asks_detector, asks_clock = [Move(event)], False, False
+        for move in waiting:
+            with closing(self.replay(local)) as process:
+                self._demand_same(local, process)
+                output.seek(0), output.truncate()
+                outcome = self.take(local, process, move, output)
+                asks_detector |= process.asks_detector
+                asks_clock |= process.asks_clock
+                if move.cut:
+                    cuts.setdefault((outcome.after, outcome.sent), outcome)
+                    continue
+                outcomes.append(outcome)
+                waiting += _other_choices(move, process)
+                waiting += _cuts(outcome.move, process) if outcome.move and outcome.failure is None else ()
+            if len(outcomes) > MOST_CHOICES:
+                problem = f"one step of {self.cast.names[local.me]} can go in more than {MOST_CHOICES} ways"
+                raise ModelMistake(problem, "choose among fewer options", self.shared.place_of("choose"))
+        self._steps += 1
+        if (
+            self._steps <= _FIRST_STEPS * (self.shared.size < 2000)
+            or self.work - self._checked_at > 4 * self.shared.size
+        ):
+            self._checked_at = self.work
+            self.shared.check()
+        crashes = tuple(one for one in cuts.values() if one.after is not None)
+        return Step(tuple(outcomes), crashes, asks_detector, asks_detector or asks_clock)
+
+    def take(self, local: Local, process: Process, move: Move, output: Any = None) -> Outcome:
+        """Let a live actor make a move; it is in the state ``local``. output: the text that it prints to."""
+        failure, lines, is_within = None, list[str](), True
+        try:
+            is_within = watched(self.watch, self._take, process, move)
+        except Endless as error:
+            raise self._endless(error) from None
+        except ModelMistake:
+            raise
+        except (Exception, SystemExit) as error:
+            failure, lines = self._failure(error, local.me)
+        self.makes_requests |= process.has_requested
+        move = move._replace(choices=tuple(k for k, _ in process.chosen))
+        told = [f"chooses {words(options[k])}" for k, options in process.chosen]
+        printed = [] if output is None else output.getvalue().splitlines()[:_OUTPUT_LINES]
+        told += [*(f"| {line}" for line in printed), *lines]
+        if failure is not None or not is_within:
+            return Outcome(move, None, output=tuple(told), failure=failure)
+        sent = tuple((target, self._message(value, local.me)) for target, value in process.sent)
+        ticks = tuple((name, left) for name, left in process.ticks.items() if left or local.timers.get(name))
+        return Outcome(
+            move,
+            self._local(process, local, move),
+            sent,
+            ticks,
+            tuple(told),
+            None,
+            tuple(len(options) for _, options in process.chosen),
+        )
+
+    def _take(self, process: Process, move: Move) -> bool:
+        process.take(move, notes_disk=self.may_crash[process.me])
+        actor = process.actor
+        if actor is None:
+            return True
+        leader, term, is_within = actor.leader, actor.term, bool(actor.is_within())
+        state_of(actor)
+        sys.setprofile(None)  # the actor's code has run
+        if leader is not None and (
+            not isinstance(leader, int) or isinstance(leader, bool) or not 0 <= leader < actor.n
+        ):
+            remedy = "set it to the number of the node that leads, or to None; give anything else another name"
+            raise ModelMistake(f"self.leader is {words(leader)}", remedy, self._place("leader", process.me))
+        if not isinstance(term, int) or not 0 <= term < 1 << 31:
+            remedy = "set it to a whole number of at least 0; give anything else another name"
+            raise ModelMistake(f"self.term is {words(term)}", remedy, self._place("term", process.me))
+        return is_within
+
+    def replay(self, local: Local, moves: Sequence[Move] | None = None) -> Process:
+        """A new live actor in a state, which is to be closed. moves: another way there."""
+        process = Process(self.cast, local.me)
+        try:
+            for move in local.history() if moves is None else moves:
+                self.work += 10
+                process.take(move)
+        except Exception as error:
+            raise self.hidden(local, f"raises {error!r} when its steps are repeated") from None
+        return process
+
+    def live(self, local: Local) -> Process:
+        """A live actor in a state, to look at."""
+        if local not in self._live:
+            with PYTHON, silenced():
+                self._live[local] = self.replay(local)
+        return self._live[local]
+
+    def parts(self, local: Local) -> dict[str, str]:
+        """A state in words, by attribute."""
+        if local not in self._parts:
+            with PYTHON, silenced(), closing(self.replay(local)) as process:
+                self._parts[local] = parts_of(process)
+        return self._parts[local]
+
+    def ask(self, function: Callable[..., Any], *arguments: Any) -> Any:
+        """Call an invariant or another method that only looks at actors; ``ModelFault`` if it raises."""
+        try:
+            with silenced():
+                return watched(self.watch, function, *arguments)
+        except Endless as error:
+            raise self._endless(error) from None
+        except (ModelMistake, ModelFault):
+            raise
+        except Exception as error:
+            raise self._failure(error, 0)[0] from None
+
+    def awaits(self, local: Local, timer: Hashable, what: Local | tuple[int, int, Message]) -> bool:
+        """Whether a timer waits for another actor in a state, or for a message between a source and a target."""
+        if timer not in local.timers or (isinstance(what, Local) and (what.me == local.me or not what.is_running)):
+            return False
+        if (local, timer, what) not in self._awaits:
+            actor: Any = self.live(local).actor
+            try:
+                if isinstance(what, Local):
+                    found = self.ask(actor.awaits_actor, timer, self.live(what).actor)
+                else:
+                    found = self.ask(actor.awaits_message, timer, *what[:2], deepcopy(what[2].value))
+            except ModelFault as fault:
+                raise ModelMistake(fault.problem, "this is asked of all states and messages", fault.position) from None
+            self._awaits[local, timer, what] = bool(found)
+        return self._awaits[local, timer, what]
+
+    def check_unchanged(self) -> None:
+        """Raise ``ModelMistake`` if shared data has changed, or an actor that was only to be looked at."""
+        self.shared.check()
+        for local, process in self._live.items():
+            if self.key(process) != local.key:
+                problem = f"an invariant or another question changes {self._difference(local, process)}"
+                raise ModelMistake(problem, "let it only read", place_of_class(self.cast.kinds[local.me]))
+
+    # Equal states and messages.
+
+    def key(self, process: Process) -> Hashable:
+        """What is equal for two live actors in the same state."""
+        snapshot = Snapshot(self.shared.constants)
+        try:
+            return process.picture(snapshot)
+        except (Unseen, RecursionError) as error:
+            raise self._unseen(process, error) from None
+        finally:
+            self.work += snapshot.size
+
+    def _local(self, process: Process, parent: Local | None, move: Move | None) -> Local:
+        work, key, actor = self.work, self.key(process), process.actor
+        found = self.states.get(key)
+        if found is None:
+            view = (None, 0) if actor is None else (actor.leader, int(actor.term))
+            depth, timers = 0 if parent is None else parent.depth + 1, dict(process.timers)
+            found = self.states[key] = Local(
+                process.me, key, parent, move, depth, self.work - work, actor is not None, timers, *view
+            )
+        return found
+
+    def _message(self, value: Any, sender: int) -> Message:
+        try:
+            key = Snapshot({}).of(value)
+        except Unseen as error:
+            raise ModelMistake(
+                f"a message holds {error.what}", "send plain data", self._place("send", sender)
+            ) from None
+        return self._messages.setdefault(key, Message(value))
+
+    # What is wrong.
+
+    def _demand_same(self, local: Local, process: Process) -> None:
+        if self.key(process) != local.key:
+            raise self.hidden(local, "gets into another state when its steps are repeated")
+
+    def hidden(self, local: Local, what: str) -> ModelMistake:
+        """The mistake of an actor that does not do the same again; shared data is named if it has changed."""
+        self.shared.check()
+        return ModelMistake(
+            f"{self.cast.names[local.me]} {what}: it depends on something besides its attributes and its disk",
+            "look for id(), a cache, a set of objects that is looped over, or state inside of a C extension",
+            place_of_class(self.cast.kinds[local.me]),
+        )
+
+    def _difference(self, local: Local, process: Process) -> str:
+        before, now = self.parts(local), parts_of(process)
+        return ", ".join(name for name in before | now if before.get(name) != now.get(name)) or "an actor"
+
+    def _unseen(self, process: Process, error: Unseen | RecursionError) -> ModelMistake:
+        what = error.what if isinstance(error, Unseen) else "objects that are nested too deeply"
+        if isinstance(error, Unseen) and error.position is not None:
+            remedy = "Python hides what such a statement holds; block in a plain call inside of while loops"
+            return ModelMistake(f"the actor waits in {what}", remedy, error.position)
+        remedy = "keep it out of the actor, or define state() to return all that its future depends on"
+        for name, value in attributes_of(process.actor).items():
+            try:
+                Snapshot(self.shared.constants).skip(process, process.actor).of(value)
+            except (Unseen, RecursionError):
+                return ModelMistake(f"self.{name} holds {what}", remedy, self._place(name, process.me))
+        kind = self.cast.kinds[process.me]
+        place = position_of(kind.run) if defines(kind, "run") else place_of_class(kind)
+        return ModelMistake(f"the disk or a local variable of run holds {what}", "keep plain data there", place)
+
+    def _place(self, name: str, me: int) -> Position | None:
+        return self.shared.place_of(name) or place_of_class(self.cast.kinds[me])
+
+    def _failure(self, error: BaseException, me: int) -> tuple[ModelFault, list[str]]:
+        """An exception as a fault of the model, and the lines of its traceback that are not Conclave's."""
+        frames = [one for one in traceback.extract_tb(error.__traceback__) if not is_tool(one.filename)]
+        problem = traceback.format_exception_only(error)[0].strip().partition("\n")[0]
+        lines = "".join(["Traceback (most recent call last):\n", *traceback.format_list(frames[-12:]), problem])
+        return ModelFault(problem, _last_place(error) or self._place("", me)), lines.splitlines()
+
+    def _endless(self, error: Endless) -> ModelMistake:
+        remedy = "a step has to end: wait with a timer, or in run with await self.sleep(...)"
+        return ModelMistake(f"a step has not ended after {SECONDS:g} seconds", remedy, _last_place(error))
+
+    def most_varied(self, me: int) -> str:
+        """The attribute that takes the most values in the latest states of an actor."""
+        latest = [one for one in self.states.values() if one.me == me][-60:]
+        values = {pair for one in latest for pair in self.parts(one).items()}
+        return next((name for name, _ in Counter(name for name, _ in sorted(values)).most_common(1)), "its state")
+
+
+def _last_place(error: BaseException) -> Position | None:
+    places = [
+        Position(frame.f_code.co_filename, line, 1)
+        for frame, line in traceback.walk_tb(error.__traceback__)
+        if not is_tool(frame.f_code.co_filename) and not is_python(frame.f_globals.get("__name__"))
+    ]
+    return places[-1] if places else None
+
+
+def _other_choices(move: Move, process: Process) -> Iterator[Move]:
+    """The moves that first differ from the last one in a choice that was not dictated."""
+    made = tuple(k for k, _ in process.chosen)
+    for at in range(len(move.choices), len(made)):
+        yield from (Move(move.event, (*made[:at], k)) for k in range(1, len(process.chosen[at][1])))
+
+
+def _cuts(move: Move, process: Process) -> Iterator[Move]:
+    """The same move with a crash after each message that a write to the disk follows."""
+    if process.disks and move.event.kind is not Kind.CRASH:
+        disks = [*process.disks, disk_picture(process.disk)]
+        for count, disk in enumerate(process.disks, 1):
+            if any(later != disk for later in disks[count:]):
+                yield move._replace(cut=count)
+
+
+def _close_all(live: dict[Local, Process]) -> None:
+    if any(process.task is not None for process in live.values()):
+        with PYTHON, silenced():
+            for process in live.values():
+                process.close()

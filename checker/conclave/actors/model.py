@@ -1,0 +1,290 @@
+"""One ordinary ``Election`` for all classes of actors. Its state is numbers, and each step is looked up in a table.
+
+The attributes with an underscore are constants of one configuration, which ``build.py`` supplies.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import TYPE_CHECKING, Any, ClassVar
+
+from conclave.actors.numbering import Sort
+from conclave.actors.tables import AFTER, LEADER, POSSIBLE, RUNNING, TERM, TICKS, TIMED, TIMERS, UNTIMED, WITHIN, Tables
+from conclave.language.domains import Domain, Map, Range
+from conclave.language.election import Election
+from conclave.language.network import Network
+from conclave.language.params import UNLIMITED, Param
+from conclave.language.rules import fault, receive, rule, when, within
+from conclave.language.tables import Table, look_up
+from conclave.language.timers import Ticks, count_down, runs
+from conclave.language.types import Type
+
+START, MESSAGE, TIMEOUT, CRASH, CUT_START, CUT_MESSAGE, CUT_TIMEOUT, RESTART = map(int, Sort)
+
+
+class Numbered(Domain[int]):
+    """A type of which only the bound model knows the size and the words."""
+
+    def __init__(self, what: str) -> None:
+        self.what = what
+
+    def resolve(self, known: Mapping[str, Any], model: Any) -> Type:
+        found: Type = model._types[self.what]
+        return found
+
+
+def _ways(sort: int) -> Numbered:
+    return Numbered(Sort(sort).name)
+
+
+class ActorSystem(Election):
+    """Actors, the links between them, their timers and their faults."""
+
+    __conclave_tables__ = True
+
+    delays = Param(0, "ticks that pass in a run while messages are in transit", least=0, unlimited=True)
+    last_tick = Param(8, "the last value of now() that the search looks at, as a bound", least=0, most=100_000)
+    room = Param(0, "messages on a link at which the search stops, as a bound (0: none)", least=0)
+
+    Member, Local, Message, Alarm = Numbered("members"), Numbered("states"), Numbered("messages"), Numbered("timers")
+
+    actor = Map(Member, Local, initial=lambda m: m._initial)
+    timer = Map(Election.Node, Map(Alarm, Ticks(lambda m: m._tables.shape.ticks)))
+    party_timer = Map(Range(lambda m: max(m._size - m.n, 1)), Map(Alarm, Ticks(lambda m: m._tables.shape.ticks)))
+    net = Network(Member, carries=Message, order=Election.order, losses=Election.losses, duplicates=Election.duplicates)
+
+    if TYPE_CHECKING:
+        party_is_up: Any
+        party_crashes_left: Any
+        _tables: ClassVar[Tables]
+        _steps: ClassVar[Table]
+        _views: ClassVar[Table]
+        _pairs: ClassVar[Table]
+        _prefixes: ClassVar[Table]
+        _questions: ClassVar[tuple[Table, ...]]
+        _size: ClassVar[int]
+        _clock: ClassVar[int]
+        _states: ClassVar[int]
+        _radices: ClassVar[tuple[int, ...]]
+        _posts: ClassVar[tuple[tuple[int, ...], ...]]
+        _folds: ClassVar[tuple[bool, ...]]
+        _ticking: ClassVar[tuple[bool, ...]]
+        """By timer, whether it may be set with ticks."""
+        _waiting: ClassVar[tuple[bool, ...]]
+        """By timer, whether it may be set without."""
+        _awaited: ClassVar[tuple[tuple[tuple[tuple[int, int, int, int], ...], ...], ...]]
+        """By actor and timer, what it may wait for: the field of the view, a source, a target and a message."""
+        _watched: ClassVar[tuple[tuple[tuple[int, ...], ...], ...]]
+        """By actor and timer, the other actors that it may wait for."""
+        _has_bound: ClassVar[bool]
+        _has_rightful: ClassVar[bool]
+        _announces: ClassVar[bool]
+        _needs_majority: ClassVar[bool]
+        _party_kinds: ClassVar[tuple[int, ...]]
+        """For each party, which declaration it belongs to."""
+        _party_crashes: ClassVar[tuple[int, ...]]
+
+    # The steps of actors. ``way`` is the number of an outcome, where there are several.
+
+    @rule(i=Member, way=_ways(START), prompt=True)
+    def on_start(self, i: int, way: int = 0) -> None:
+        """An actor starts."""
+        self._start(i, START, way)
+
+    @receive(net, way=_ways(MESSAGE))
+    def on_message(self, i: int, sender: int, message: int, way: int = 0) -> None:
+        """A message arrives."""
+        self._take(i, MESSAGE, message, sender, way)
+
+    @rule(i=Member, timer=Alarm, way=_ways(TIMEOUT), prompt=True)
+    def on_timed(self, i: int, timer: int, way: int = 0) -> None:
+        """The ticks of a timer are over."""
+        when(self._is_due(i, timer))
+        self._expire(i, TIMEOUT, timer, way)
+
+    @rule(i=Member, timer=Alarm, way=_ways(TIMEOUT))
+    def on_untimed(self, i: int, timer: int, way: int = 0) -> None:
+        """A timer without ticks expires."""
+        when(self._is_waiting(i, timer))
+        self._expire(i, TIMEOUT, timer, way)
+
+    # Faults. ``build.py`` turns the rule on messages into one.
+
+    @fault(i=Member, way=_ways(CUT_START))
+    def crash_in_start(self, i: int, way: int = 0) -> None:
+        """An actor crashes while it starts: after it has sent a message, and before a write to its disk."""
+        self._may_crash(i)
+        self._start(i, CUT_START, way)
+        self._go_down(i)
+
+    @receive(net, way=_ways(CUT_MESSAGE))
+    def crash_in_message(self, i: int, sender: int, message: int, way: int = 0) -> None:
+        """An actor crashes while it handles a message: after it has sent one, and before a write to its disk."""
+        self._may_crash(i)
+        self._take(i, CUT_MESSAGE, message, sender, way)
+        self._go_down(i)
+
+    @fault(i=Member, timer=Alarm, way=_ways(CUT_TIMEOUT))
+    def crash_in_timeout(self, i: int, timer: int, way: int = 0) -> None:
+        """An actor crashes while it handles a timeout: after it has sent a message, and before a write to its disk."""
+        self._may_crash(i)
+        when(self._is_due(i, timer) or self._is_waiting(i, timer))
+        self._expire(i, CUT_TIMEOUT, timer, way)
+        self._go_down(i)
+
+    @fault
+    def delay(self) -> None:
+        """Time passes although messages are in transit."""
+        when(self.delays != 0)
+        when(runs(self) and any(self.net.count(i, j) > 0 for i in self.Member for j in self.Member))
+        for i in self.Member:
+            if self.is_up(i) and not self.is_paused(i):
+                when(self._view(i, RUNNING) == 1)
+                when(not any(self._is_due(i, timer) and not self._is_held(i, timer) for timer in self.Alarm))
+        count_down(self)
+
+    def forget(self, i: int) -> None:
+        self._take(i, CRASH, 0, 0, 0)
+        for timer in self.Alarm:
+            self._set_ticks(i, timer, 0)
+
+    def wake(self, i: int) -> None:
+        self._take(i, RESTART, 0, 0, 0)
+
+    def forget_party(self, party: int) -> None:
+        self.forget(party)
+
+    def wake_party(self, party: int) -> None:
+        self.wake(party)
+
+    def _may_crash(self, i: int) -> None:
+        when(self.is_up(i) and not self.is_paused(i))
+        if i < self.n:
+            when(self.crashes == UNLIMITED or self.crashes_left > 0)
+        else:
+            when(self._party_crashes[i - self.n] != 0)
+            when(
+                self._party_crashes[i - self.n] == UNLIMITED
+                or self.party_crashes_left[self._party_kinds[i - self.n]] > 0
+            )
+
+    def _go_down(self, i: int) -> None:
+        if i < self.n:
+            self.crash(i)
+        else:
+            if self._party_crashes[i - self.n] != UNLIMITED:
+                self.party_crashes_left[self._party_kinds[i - self.n]] -= 1
+            self.party_is_up[i] = False
+            self.disconnect(i)
+            self.forget(i)
+
+    # One step.
+
+    def _start(self, i: int, sort: int, way: int) -> None:
+        when(self._view(i, RUNNING) == 0)
+        self._take(i, sort, 0, 0, way)
+
+    def _expire(self, i: int, sort: int, timer: int, way: int) -> None:
+        when(not self._is_held(i, timer))
+        self._take(i, sort, timer, 0, way)
+
+    def _key(self, i: int, sort: int, what: int, sender: int, way: int) -> int:
+        ticks, masks, things, members, ways, sorts = self._radices
+        key = self.actor[i] * ticks + (self._left(i, self._clock) if ticks > 1 and sort != CRASH else 0)
+        suspected = 0
+        for j in self.Member:
+            if masks > 1 and sort != CRASH and j != i:
+                is_suspected = self.suspects(i, j) if i < self.n and j < self.n else not self.is_up(j)
+                suspected += 1 << j if is_suspected else 0
+        return ((((key * masks + suspected) * things + what) * members + sender) * ways + way) * sorts + sort
+
+    def _take(self, i: int, sort: int, what: int, sender: int, way: int) -> None:
+        key = self._key(i, sort, what, sender, way)
+        if self._clock >= 0 and sort != CRASH and self._view(i, TIMERS + self._clock) == TIMED:
+            now = self.last_tick + 1 - self._left(i, self._clock)
+            within(now <= self.last_tick)
+        is_within = not self._has_bound or look_up(self._steps, key, WITHIN) == 1
+        within(is_within)
+        self.actor[i] = look_up(self._steps, key, AFTER)
+        if sort != CRASH:
+            self._act(i, key)
+        when(look_up(self._steps, key, POSSIBLE) == 1)  # last: a guard between two fields would look the row up twice
+
+    def _act(self, i: int, key: int) -> None:
+        for timer in self.Alarm:
+            if self._ticking[timer]:
+                ticks = look_up(self._steps, key, TICKS + timer)
+                if ticks > 0:
+                    self._set_ticks(i, timer, ticks - 1)
+        for j in self.Member:
+            for place in range(self._posts[i][j], self._posts[i][j + 1]):
+                message = look_up(self._steps, key, place)
+                if message != 0:
+                    self._post(i, j, message)
+
+    def _post(self, i: int, j: int, message: int) -> None:
+        if self.room > 0:
+            in_transit = self.net.count(i, j)
+            within(in_transit < self.room)
+            if in_transit >= self.room:
+                return
+        self.net.send(i, j, message)
+
+    # Timers.
+
+    def _set_ticks(self, i: int, timer: int, ticks: int) -> None:
+        if i < self.n:
+            self.timer[i][timer] = ticks
+        else:
+            self.party_timer[i - self.n][timer] = ticks
+
+    def _left(self, i: int, timer: int) -> int:
+        return self.timer[i][timer] if i < self.n else self.party_timer[i - self.n][timer]
+
+    def _is_due(self, i: int, timer: int) -> bool:
+        return self._ticking[timer] and self._left(i, timer) == 0 and self._view(i, TIMERS + timer) == TIMED
+
+    def _is_waiting(self, i: int, timer: int) -> bool:
+        return self._waiting[timer] and self._view(i, TIMERS + timer) == UNTIMED
+
+    def _is_held(self, i: int, timer: int) -> bool:
+        """Whether the author assumes that the timer does not expire now."""
+        held = 0
+        for place, source, target, awaited in self._awaited[i][timer]:
+            is_there = any(message == awaited for message in self.net.between(source, target))
+            held += self._view(i, place) if is_there else 0
+        for j in self._watched[i][timer]:
+            held += look_up(self._pairs, self.actor[i] * self._states + self.actor[j], timer)
+        return held > 0
+
+    # How it looks from outside.
+
+    def _view(self, i: int, place: int) -> int:
+        return look_up(self._views, self.actor[i], place)
+
+    def _answer(self, question: int, place: int) -> bool:
+        key = 0
+        for i in self.Member:
+            if self._folds[i]:
+                key = look_up(self._prefixes, key, 0)
+            key = key * self._states + self.actor[i]
+        return look_up(self._questions[question], key, place) == 1
+
+    def is_leader(self, i: int) -> bool:
+        return self._view(i, LEADER) == i + 1
+
+    def leader_of(self, i: int) -> int | None:
+        leader = self._view(i, LEADER)
+        return None if leader == 0 else leader - 1
+
+    def term_of(self, i: int) -> int:
+        return self._view(i, TERM)
+
+    def is_rightful(self, i: int) -> bool:
+        return not self._has_rightful or self._answer(0, i)
+
+    def announces(self) -> bool:
+        return self._announces
+
+    def can_elect(self) -> bool:
+        return self.majority_is_up() if self._needs_majority else any(self.is_alive(i) for i in self.Node)

@@ -1,0 +1,196 @@
+"""A live actor under the checker: what happens to it is dictated, and what it does is recorded."""
+
+from __future__ import annotations
+
+import sys
+from collections.abc import Hashable, Mapping, Sequence
+from contextlib import suppress
+from copy import deepcopy
+from dataclasses import dataclass
+from enum import Enum, IntEnum
+from typing import Any, NamedTuple
+
+from conclave.actors.actor import state_of
+from conclave.actors.cast import Cast
+from conclave.actors.runtime import Awaited, Runtime
+from conclave.actors.snapshot import Snapshot
+
+REQUEST_NUMBERS = 4
+"""Numbers of requests are used again after so many: with ever new ones, the states would not end."""
+MOST_EFFECTS = 200
+"""The most messages, and the most calls of ``choose``, in one step."""
+
+
+class Clock(Enum):
+    """The name of the timer that stands for an actor's clock: it counts down to the tick after ``last_tick``."""
+
+    clock = 0
+
+
+class Kind(IntEnum):
+    """What can happen to an actor."""
+
+    START = 0
+    MESSAGE = 1
+    TIMEOUT = 2
+    CRASH = 3
+
+
+@dataclass(eq=False)
+class Message:
+    """A message; there is one object for all that are equal. Receivers get copies of ``value``."""
+
+    value: Any
+
+
+class Event(NamedTuple):
+    """what: the ``Message``, or the name of the timer. suspected: a bit for each whom the detector suspects.
+
+    now: what the clock shows, if it runs.
+    """
+
+    kind: Kind
+    what: Hashable = None
+    sender: int = 0
+    suspected: int = 0
+    now: int = 0
+
+
+class Move(NamedTuple):
+    """An event and how it goes. choices: the answers to ``choose``. cut: a crash after so many messages, if not 0."""
+
+    event: Event
+    choices: tuple[int, ...] = ()
+    cut: int = 0
+
+
+class Process(Runtime):
+    """One node or party with a single history. Its public attributes tell of its last move."""
+
+    def __init__(self, cast: Cast, me: int) -> None:
+        super().__init__(cast, me, {})
+        self.timers: dict[Hashable, bool] = {}
+        """Those that run, and whether each counts ticks."""
+        self.has_started = self.has_requested = False
+        self._reset(Move(Event(Kind.CRASH)))
+
+    def _reset(self, move: Move, notes_disk: bool = False) -> None:
+        self._move, self._notes_disk = move, notes_disk
+        self._at_cut: tuple[dict[Any, Any], int] | None = None
+        self.sent: list[tuple[int, Any]] = []
+        self.ticks: dict[Hashable, int] = {}
+        """The timers whose ticks are set, and to what."""
+        self.chosen: list[tuple[int, Sequence[Any]]] = []
+        self.disks: list[Hashable] = []
+        """A picture of the disk at each message, if that was asked for."""
+        self.asks_detector = self.asks_clock = False
+
+    def take(self, move: Move, notes_disk: bool = False) -> None:
+        """Let something happen; raises what the actor raises."""
+        self._reset(move, notes_disk)
+        event = move.event
+        if event.kind is Kind.START:
+            is_restart, self.has_started = self.has_started, True
+            self.start(is_restart)
+        elif event.kind is Kind.MESSAGE:
+            assert isinstance(event.what, Message)
+            self.deliver(event.sender, _unwatched(deepcopy, event.what.value))
+        elif event.kind is Kind.TIMEOUT:
+            self.expire(event.what)
+        else:
+            is_waiting = self.waiting is not None and self.waiting.what is Awaited.request
+            self._crash(_unwatched(deepcopy, self.disk), self.request_number + is_waiting)
+        if self._at_cut is not None:
+            self._crash(*self._at_cut)
+
+    def _crash(self, disk: dict[Any, Any], request_number: int) -> None:
+        sent = self.sent[: self._move.cut]
+        self.close()
+        self.actor, self.waiting, self.mailbox, self.timers, self.ticks = None, None, [], {}, {}
+        self.disk, self.sent, self.request_number = disk, sent, request_number % REQUEST_NUMBERS
+
+    def close(self) -> None:
+        """End ``run`` here and now: left to the garbage collector, its ``finally`` blocks would run at any time."""
+        task, self.task = self.task, None
+        if task is not None:
+            with suppress(Exception):
+                task.close()
+
+    def picture(self, snapshot: Snapshot, is_whole: bool = False) -> Hashable:
+        """All that its future depends on; is_whole: with what the actor's ``state`` leaves out."""
+        actor, of = self.actor, snapshot.skip(self, self.actor).of
+        own: Hashable = self.has_started
+        if actor is not None:
+            state = actor if is_whole else state_of(actor)
+            own = snapshot.attributes(actor) if state is actor else of(state), of((actor.leader, actor.term))
+        rest = of((self.disk, self.task, self.mailbox)), self.waiting, self.request_number
+        return self.me, frozenset(self.timers.items()), own, rest
+
+    # What the actor gets.
+
+    def send(self, target: int, message: Any) -> None:
+        if len(self.sent) == MOST_EFFECTS:
+            raise RuntimeError(f"one step sends more than {MOST_EFFECTS} messages")
+        _unwatched(self._send, target, message)
+
+    def _send(self, target: int, message: Any) -> None:
+        self.sent.append((target, deepcopy(message)))
+        if self._notes_disk:
+            self.disks.append(disk_picture(self.disk))
+        if len(self.sent) == self._move.cut:
+            self._at_cut = deepcopy(self.disk), self.request_number + self.has_requested
+
+    def __deepcopy__(self, memo: Mapping[int, Any]) -> Process:
+        raise TypeError("an actor cannot be part of a message or of a disk: use its number, self.me")
+
+    def start_timer(self, name: Hashable, ticks: int | None) -> None:
+        self.cancel_timer(name)
+        self.timers[name] = ticks is not None
+        if ticks is not None:
+            self.ticks[name] = ticks
+
+    def cancel_timer(self, name: Hashable) -> None:
+        if self.timers.pop(name, False):
+            self.ticks[name] = 0
+
+    def choose(self, options: Sequence[Any]) -> int:
+        if len(options) == 1:
+            return 0
+        wanted, at = self._move.choices, len(self.chosen)
+        if at == MOST_EFFECTS:
+            raise RuntimeError(f"one step calls choose more than {MOST_EFFECTS} times")
+        self.chosen.append((min(wanted[at], len(options) - 1) if at < len(wanted) else 0, options))
+        return self.chosen[-1][0]
+
+    def suspects(self, j: int) -> bool:
+        self.asks_detector = True
+        return bool(self._move.event.suspected >> j & 1)
+
+    def now(self) -> int:
+        self.asks_clock = True
+        if Clock.clock not in self.timers:
+            self.start_timer(Clock.clock, self.cast.values["last_tick"] + 1)
+        return self._move.event.now
+
+    async def request(self, target: int, request: Any, timeout: int | None) -> Any:
+        self.has_requested = True
+        return await super().request(target, request, timeout)
+
+    def end_request(self, is_answered: bool) -> None:
+        if not is_answered or self.cast.values.get("duplicates"):
+            self.request_number = (self.request_number + 1) % REQUEST_NUMBERS
+
+
+def disk_picture(disk: dict[Any, Any]) -> Hashable:
+    """What tells whether a disk has been written to."""
+    return Snapshot({}, id).of(disk) if disk else None
+
+
+def _unwatched(function: Any, *arguments: Any) -> Any:
+    """Conclave's own work inside of a step, which a profile function would only slow down."""
+    watch = sys.getprofile()
+    sys.setprofile(None)
+    try:
+        return function(*arguments)
+    finally:
+        sys.setprofile(watch if callable(watch) else None)

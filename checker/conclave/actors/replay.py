@@ -1,0 +1,127 @@
+"""Runs that the engines report, taken again by live actors: to confirm them, and to watch them in a debugger."""
+
+from __future__ import annotations
+
+import inspect
+from collections.abc import Callable, Iterator
+from contextlib import closing, contextmanager, suppress
+from functools import partial
+from types import CodeType
+
+from conclave.actors.actor import Actor, Actors
+from conclave.actors.audit import Audit
+from conclave.actors.build import outcome_of
+from conclave.actors.local import Local, Outcome
+from conclave.actors.model import ActorSystem
+from conclave.actors.process import Process
+from conclave.actors.sandbox import silenced
+from conclave.base.errors import UsageError
+from conclave.language.model import Model
+from conclave.language.tables import PYTHON
+from conclave.runs.trace import Trace, TraceStep
+
+_ROUNDS = 3
+"""So often live actors go round the loop of a lasso."""
+
+
+def _moves(trace: Trace) -> list[tuple[TraceStep, Local, Outcome]]:
+    model = trace.model
+    if not isinstance(model, ActorSystem):
+        raise UsageError(f"{type(model).__name__} is a model: only runs of an Actor are replayed on live objects")
+    found = ((step, outcome_of(model, step.rule, step.step, step.before)) for step in trace)
+    return [(step, *pair) for step, pair in found if pair is not None]
+
+
+def confirm(trace: Trace) -> None:
+    """Raise ``ModelMistake`` unless live actors do what the tables say in each step of a run."""
+    assert isinstance(trace.model, ActorSystem)
+    moves = _moves(trace)
+    loop = [] if trace.loop_start is None else [one for one in moves if one[0].number > trace.loop_start]
+    Audit(trace.model._tables).follow([(local, outcome) for _, local, outcome in moves + loop * (_ROUNDS - 1)])
+
+
+def classes_of(model: Model) -> list[type[Actor]]:
+    """The classes of the nodes and parties of a model."""
+    assert isinstance(model, ActorSystem)
+    return list(dict.fromkeys(model._tables.behavior.cast.kinds))
+
+
+@contextmanager
+def ready_for(model: Model, step: TraceStep) -> Iterator[Callable[[], object]]:
+    """A function by which a live actor takes one step of a run, in silence."""
+    assert isinstance(model, ActorSystem)
+    found = outcome_of(model, step.rule, step.step, step.before)
+    if found is None or found[1].move is None:
+        yield lambda: None
+        return
+    with (
+        PYTHON,
+        silenced(),
+        closing(model._tables.behavior.replay(found[0])) as process,
+        suppress(Exception, SystemExit),
+    ):
+        yield partial(process.take, found[1].move)
+
+
+def replay(trace: Trace, before_step: Callable[[TraceStep], None] | None = None) -> Actors:
+    """Take a run with live actors in this thread, and return them. They print, raise and stop at breakpoints."""
+    moves = _moves(trace)
+    assert isinstance(trace.model, ActorSystem)
+    numbering = trace.model._tables.numbering
+    live = [Process(numbering.behavior.cast, local.me) for local in numbering.initial]
+    for process, local in zip(live, numbering.initial, strict=True):
+        for move in local.history():
+            process.take(move)
+    for step, local, outcome in moves:
+        if before_step is not None:
+            before_step(step)
+        if outcome.move is not None:
+            live[local.me].take(outcome.move)
+    return Actors(live)
+
+
+def debug(trace: Trace) -> None:
+    """Replay a run under ``pdb``, which stops where each step enters the author's code, and at an exception."""
+    import pdb
+    import sys
+    import traceback
+    from bdb import BdbQuit
+
+    from conclave.runs.words import step_words
+
+    debugger, entries = pdb.Pdb(nosigint=True), _entries(classes_of(trace.model))
+
+    def enter(frame: object, event: str, argument: object) -> object:
+        caller = sys._getframe(1)
+        if caller.f_code not in entries:
+            return None
+        sys.settrace(None)
+        debugger.reset()
+        debugger.botframe = caller.f_back
+        debugger.set_next(caller)
+        sys.settrace(debugger.trace_dispatch)
+        return debugger.trace_dispatch
+
+    def before_step(step: TraceStep) -> None:
+        sys.settrace(None)
+        print(f"\nstep {step.number}: {step_words(trace.model, step)}")
+        sys.settrace(enter)  # type: ignore[arg-type]
+
+    before = sys.gettrace()
+    try:
+        replay(trace, before_step)
+    except BdbQuit:
+        pass
+    except Exception as error:
+        sys.settrace(None)
+        print(*traceback.format_exception_only(error), end="")
+        pdb.post_mortem(error.__traceback__)
+    finally:
+        sys.settrace(before)
+
+
+def _entries(kinds: list[type[Actor]]) -> set[CodeType]:
+    """The author's handlers."""
+    names = ("on_start", "on_restart", "on_message", "on_timeout", "on_request", "run")
+    methods = [inspect.unwrap(getattr(kind, name)) for kind in kinds for name in names]
+    return {one.__code__ for one in methods if inspect.isfunction(one) and one.__module__ != Actor.__module__}

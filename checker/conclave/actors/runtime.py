@@ -1,0 +1,186 @@
+"""What calls an actor's handlers and drives its ``run``: the same code under the checker and on a real network."""
+
+from __future__ import annotations
+
+import threading
+from abc import ABC, abstractmethod
+from collections.abc import Coroutine, Generator, Hashable, Sequence
+from dataclasses import dataclass
+from enum import Enum
+from typing import Any
+
+from conclave.actors.actor import Actor, defines
+from conclave.actors.cast import Cast
+
+
+@dataclass(frozen=True)
+class Request:
+    """A message for ``on_request``."""
+
+    number: int
+    body: Any
+
+
+@dataclass(frozen=True)
+class Reply:
+    """The answer to the request with this number."""
+
+    number: int
+    body: Any
+
+
+class Awaited(Enum):
+    """What ``run`` waits for. Each is also the name of the timer that ends the wait."""
+
+    sleep = 0
+    receive = 1
+    request = 2
+
+
+@dataclass(frozen=True)
+class Wait:
+    """What ``run`` yields to its runtime."""
+
+    what: Awaited
+    source: int | None = None
+
+    def __await__(self) -> Generator[Wait, Any, Any]:
+        return (yield self)
+
+
+_current = threading.local()
+
+
+def running() -> Any:
+    """The actor whose step is being taken: for fake clocks, files and transports that a library calls."""
+    return _current.runtime.actor
+
+
+class Runtime(ABC):
+    """The process of one node or party. ``actor`` is None until it starts, and while it is down."""
+
+    def __init__(self, cast: Cast, me: int, disk: dict[Any, Any]) -> None:
+        self.cast, self.me, self.disk = cast, me, disk
+        self.actor: Actor | None = None
+        self.task: Coroutine[Any, Any, None] | None = None
+        self.waiting: Wait | None = None
+        self.mailbox: list[tuple[int, Any]] = []
+        """Messages that have arrived while ``run`` did something else, if there is no ``on_message``."""
+        self.request_number = 0
+
+    # What the surroundings provide.
+
+    @abstractmethod
+    def send(self, target: int, message: Any) -> None:
+        """Put a copy of a message on its way."""
+
+    @abstractmethod
+    def start_timer(self, name: Hashable, ticks: int | None) -> None:
+        """Start a timer, in place of one with the same name."""
+
+    @abstractmethod
+    def cancel_timer(self, name: Hashable) -> None:
+        """Stop a timer, if it runs."""
+
+    @abstractmethod
+    def choose(self, options: Sequence[Any]) -> int:
+        """The place of one of the options."""
+
+    @abstractmethod
+    def suspects(self, j: int) -> bool:
+        """What the failure detector says of another."""
+
+    @abstractmethod
+    def now(self) -> int:
+        """The ticks since this was first asked."""
+
+    @abstractmethod
+    def end_request(self, is_answered: bool) -> None:
+        """Give the next request a number that no reply in transit has."""
+
+    # Steps.
+
+    def start(self, is_restart: bool) -> None:
+        """Make the actor, and call ``on_start`` or ``on_restart``."""
+        kind, _current.runtime = self.cast.kinds[self.me], self
+        actor = self.actor = kind.__new__(kind)
+        object.__setattr__(actor, "_runtime", self)
+        kind.__init__(actor)
+        (actor.on_restart if is_restart else actor.on_start)()
+        if defines(kind, "run"):
+            self.task = actor.run()
+            self._resume(None)
+
+    def deliver(self, sender: int, message: Any) -> None:
+        """A message arrives."""
+        actor, _current.runtime = self.actor, self
+        assert actor is not None
+        if isinstance(message, Request):
+            self.send(sender, Reply(message.number, actor.on_request(sender, message.body)))
+        elif isinstance(message, Reply):
+            if self.waiting == Wait(Awaited.request, sender) and message.number == self.request_number:
+                self.end_request(is_answered=True)
+                self._resume(message.body)
+        elif self.waiting == Wait(Awaited.receive):
+            self._resume((sender, message))
+        elif self.task is None or defines(type(actor), "on_message"):
+            actor.on_message(sender, message)
+        else:
+            self.mailbox.append((sender, message))
+
+    def expire(self, timer: Hashable) -> None:
+        """A timer expires."""
+        actor, _current.runtime = self.actor, self
+        assert actor is not None
+        self.cancel_timer(timer)
+        if not isinstance(timer, Awaited):
+            actor.on_timeout(timer)
+            return
+        if timer is Awaited.request:
+            self.end_request(is_answered=False)
+        self._resume(None, None if timer is Awaited.sleep else TimeoutError(f"{timer.name} has timed out"))
+
+    def _resume(self, value: Any, error: Exception | None = None) -> None:
+        assert self.task is not None
+        if self.waiting is not None:
+            self.cancel_timer(self.waiting.what)
+        self.waiting = None
+        try:
+            waiting = self.task.send(value) if error is None else self.task.throw(error)
+        except StopIteration:
+            self.task, self.mailbox = None, []
+            return
+        if not isinstance(waiting, Wait):
+            problem = TypeError("run can only await self.sleep, self.receive and self.request")
+            self.task.throw(problem)
+            raise problem
+        self.waiting = waiting
+
+    # What an actor asks for.
+
+    def set_timer(self, name: Hashable, ticks: int | None) -> None:
+        """Start a timer; raises ``ValueError`` for what is no number of ticks."""
+        if ticks is not None and not (isinstance(ticks, int) and 0 <= ticks < 1 << 30):
+            raise ValueError(f"a timer takes a whole number of ticks, at least 0, not {ticks!r}")
+        self.start_timer(name, ticks)
+
+    async def sleep(self, ticks: int | None) -> None:
+        """See ``Actor.sleep``."""
+        self.set_timer(Awaited.sleep, ticks)
+        await Wait(Awaited.sleep)
+
+    async def receive(self, timeout: int | None) -> tuple[int, Any]:
+        """See ``Actor.receive``."""
+        if self.mailbox:
+            return self.mailbox.pop(0)
+        if timeout is not None:
+            self.set_timer(Awaited.receive, timeout)
+        received: tuple[int, Any] = await Wait(Awaited.receive)
+        return received
+
+    async def request(self, target: int, request: Any, timeout: int | None) -> Any:
+        """See ``Actor.request``."""
+        if timeout is not None:
+            self.set_timer(Awaited.request, timeout)
+        self.send(target, Request(self.request_number, request))
+        return await Wait(Awaited.request, target)

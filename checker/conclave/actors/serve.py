@@ -1,0 +1,65 @@
+"""``serve``: run one actor for real."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from os import PathLike
+from pathlib import Path
+from typing import Any
+
+from conclave.actors.actor import Actor
+from conclave.actors.cast import cast_of, declarations
+from conclave.actors.host import Address, Host
+from conclave.base.errors import UsageError
+from conclave.language.model import nearest
+from conclave.language.params import Param, Parameter
+
+LOOPBACK, FIRST_PORT, TICK, PATIENCE = "127.0.0.1", 7400, 0.1, 10.0
+
+
+def parameters_of(kind: type[Actor]) -> dict[str, Parameter]:
+    """The parameters that matter outside of the checker: ``n``, and those of the class."""
+    nodes: Any = Param(3, "nodes", least=1)
+    nodes.name = "n"
+    return {"n": nodes} | {name: one for name, one in declarations(kind).items() if isinstance(one, Parameter)}
+
+
+async def serve(
+    kind: type[Actor],
+    me: int | str,
+    *,
+    disk: str | PathLike[str],
+    addresses: Sequence[str] = (),
+    port: int = FIRST_PORT,
+    tick: float = TICK,
+    patience: float = PATIENCE,
+    **parameters: Any,
+) -> None:
+    """Run the node ``me``, or the party of that name, until this is cancelled or a handler raises.
+
+    disk: its file. addresses: ``host:port`` of each node and party; by default, loopback from ``port`` on.
+    tick: in seconds. patience: seconds that a first start waits for the others. All else are parameters of the class.
+    """
+    known = parameters_of(kind)
+    for name in parameters.keys() - known.keys():
+        raise UsageError(f"{kind.__name__} has no parameter {name}{nearest(name, known)} (it has {', '.join(known)})")
+    values = {name: one.default for name, one in known.items()}
+    for name, value in parameters.items():
+        values[name] = known[name].parse(value) if isinstance(value, str) else known[name].accept(value)
+    cast = cast_of(kind, values)
+    numbers = {str(k): k for k in range(cast.size)} | {name: k for k, name in enumerate(cast.names)}
+    if str(me) not in numbers:
+        raise UsageError(f"there is no node or party {me}: there are {', '.join(cast.names)}")
+    if not 0 < tick < 1e6 or not patience >= 0:
+        raise UsageError("a tick takes more than 0 seconds, and the patience at least 0")
+    places = [_address(one) for one in addresses or [f"{LOOPBACK}:{port + k}" for k in range(cast.size)]]
+    if len(set(places)) != cast.size or len(places) != cast.size:
+        raise UsageError(f"give {cast.size} different addresses, one for each of {', '.join(cast.names)}")
+    await Host(cast, numbers[str(me)], places, Path(disk), tick, patience).run()
+
+
+def _address(text: str) -> Address:
+    host, _, port = text.rpartition(":")
+    if not port.isdecimal() or not 0 < int(port) < 65536:
+        raise UsageError(f"{text} is no address: write HOST:PORT, with a port from 1 to 65535")
+    return host.strip("[]") or LOOPBACK, int(port)

@@ -1,0 +1,183 @@
+"""The live tables of one compiled model: the steps of actors, how each looks from outside, and their invariants."""
+
+from __future__ import annotations
+
+import inspect
+import math
+from collections.abc import Callable, Sequence
+from functools import partial
+from itertools import accumulate
+from typing import Any
+
+from conclave.actors.actor import Actors
+from conclave.actors.local import Local, Outcome
+from conclave.actors.numbering import Numbering, Sort
+from conclave.actors.process import Clock, Event, Kind, Process
+from conclave.base.errors import ModelFault, UsageError
+from conclave.language.sizes import Overflow, Size
+from conclave.language.source_places import position_of
+from conclave.language.tables import BITS, Table
+
+TABLES = Size("tables")
+"""The open size that stands for the whole ``Shape``: each of its values is one."""
+
+POSSIBLE, WITHIN, AFTER, TICKS = range(4)
+"""The fields of a step. After one for the ticks of each timer come the messages."""
+RUNNING, LEADER, TERM, TIMERS = range(4)
+"""The fields of a view. After one for each timer come those for messages that timers wait for."""
+OFF, UNTIMED, TIMED = range(3)
+
+Question = Callable[[Actors], Sequence[bool]]
+
+
+class Tables:
+    """Tables with the room of one shape. questions: what is asked of all actors together, and how many answers."""
+
+    def __init__(self, numbering: Numbering, generation: int, questions: Sequence[tuple[Question, int]]) -> None:
+        self.numbering, self.behavior, self._generation = numbering, numbering.behavior, generation
+        self.shape = shape = numbering.shape(generation)
+        size, state_bits = self.behavior.cast.size, (shape.states - 1).bit_length()
+        masks = 1 << size if shape.asks_detector else 1
+        clocks = [timer for timer in shape.timed if numbering.timers[timer] is Clock.clock]
+        self.clock = clocks[0] if clocks else -1
+        """The number of the timer that stands for a clock."""
+        self._ticks = self.behavior.cast.values["last_tick"] + 1
+        self.radices = (
+            self._ticks + 1 if clocks else 1,
+            masks,
+            max(shape.messages, shape.timers),
+            size,
+            max(*shape.ways, 1),
+            len(Sort),
+        )
+        """A key of ``steps`` is a state and these digits: clock, the suspected, message or timer, sender, way, sort."""
+        if shape.states * math.prod(self.radices) > 1 << BITS or 2 * state_bits > BITS:
+            raise UsageError("these actors have too many states and messages to number their steps: use fewer nodes")
+        first = TICKS + shape.timers
+        self.posts = tuple(tuple(accumulate(row, initial=first)) for row in shape.bursts)
+        """By source and target, the first field with a message."""
+        ticks = [(shape.ticks + 1).bit_length() * (timer in shape.timed) for timer in range(shape.timers)]
+        messages = [(shape.messages - 1).bit_length()] * (max(row[-1] for row in self.posts) - first)
+        self.steps = Table(self._step, [1, 1, state_bits, *ticks, *messages], "the actor raises an exception")
+        self._awaited = sorted(shape.awaited)
+        fields = list(enumerate(self._awaited, TIMERS + shape.timers))
+        self.awaited = tuple(
+            tuple(tuple((k, *one[2:]) for k, one in fields if one[:2] == (i, timer)) for timer in range(shape.timers))
+            for i in range(size)
+        )
+        self.watched = tuple(
+            tuple(tuple(j for j in range(size) if (i, timer, j) in shape.watched) for timer in range(shape.timers))
+            for i in range(size)
+        )
+        widths = [1, size.bit_length(), 31, *[2] * shape.timers, *[1] * len(self._awaited)]
+        self.views = Table(self._view, widths, is_total=True)
+        self.pairs = Table(self._pair, [1] * shape.timers, "awaits_actor raises an exception")
+        self.folds = _folds(size, state_bits)
+        """For each actor, whether the states of those before it are replaced by one number, to leave room in a key."""
+        self._prefixes: list[int] = []
+        self.prefixes = Table(self._prefix, [BITS // 2], "there are too many combinations of states")
+        self.asked = [question for question, _ in questions]
+        self.questions = tuple(
+            Table(partial(self._answers, question), [1] * count, "it raises an exception")
+            for question, count in questions
+        )
+
+    def outcome(self, key: int) -> tuple[Local, Outcome | None]:
+        """The state that a key of ``steps`` starts from, and what comes of its event; None if there is no such way."""
+        digits = []
+        for radix in reversed(self.radices):
+            key, digit = divmod(key, radix)
+            digits.append(digit)
+        number, way, sender, what, suspected, left = digits
+        numbering, sort = self.numbering, Sort(number)
+        named: Any = {Kind.MESSAGE: numbering.messages, Kind.TIMEOUT: numbering.timers}.get(sort.kind, [None])
+        local = numbering.states[key]
+        now = self._ticks - left if Clock.clock in local.timers and sort is not Sort.CRASH else 0
+        found = numbering.outcomes(local, sort, Event(sort.kind, named[what], sender, suspected, now))
+        return local, found[way] if way < len(found) else None
+
+    def _step(self, key: int) -> list[int]:
+        numbering, row = self.numbering, [0] * len(self.steps.widths)
+        local, outcome = self.outcome(key)
+        if outcome is not None and outcome.failure is not None:
+            raise outcome.failure
+        if not numbering.fits(self.shape):
+            raise Overflow("the tables are too small", TABLES, self._generation + 1)
+        if outcome is not None and numbering.endless and numbering.is_far(outcome.after):
+            raise Overflow(numbering.endless, TABLES, 1 << 62)
+        if outcome is None or outcome.is_idle(local):
+            return row
+        row[POSSIBLE], row[WITHIN], row[AFTER] = 1, outcome.after is not None, numbering.numbers[outcome.after or local]
+        for timer, left in outcome.ticks:
+            row[TICKS + numbering.timers.index(timer)] = left + 1
+        places = list(self.posts[local.me])
+        for target, message in outcome.sent:
+            row[places[target]] = numbering.numbers[message]
+            places[target] += 1
+        return row
+
+    def _view(self, number: int) -> list[int]:
+        numbering, local = self.numbering, self.numbering.states[number]
+        names = [*numbering.timers, *[object()] * self.shape.timers][: self.shape.timers]
+        timers = [OFF if name not in local.timers else TIMED if local.timers[name] else UNTIMED for name in names]
+        awaited = [
+            me == local.me and self.behavior.awaits(local, names[timer], (source, target, numbering.messages[message]))
+            for me, timer, source, target, message in self._awaited
+        ]
+        return [local.is_running, 0 if local.leader is None else local.leader + 1, local.term, *timers, *awaited]
+
+    def _pair(self, key: int) -> list[int]:
+        local, other = (self.numbering.states[number] for number in divmod(key, self.shape.states))
+        found = [self.behavior.awaits(local, name, other) for name in self.numbering.timers[: self.shape.timers]]
+        return [*found, *[0] * (self.shape.timers - len(found))]
+
+    def _prefix(self, key: int) -> list[int]:
+        self._prefixes.append(key)
+        return [len(self._prefixes) - 1]
+
+    def states_in(self, key: int) -> list[Local]:
+        """The state of each actor in a key of ``questions``."""
+        states = []
+        for is_folded in reversed(self.folds):
+            key, number = divmod(key, self.shape.states)
+            states.append(self.numbering.states[number])
+            key = self._prefixes[key] if is_folded else key
+        return states[::-1]
+
+    def _answers(self, question: Question, key: int) -> Sequence[int]:
+        return self.answers(question, [self.behavior.live(local) for local in self.states_in(key)])
+
+    def answers(self, question: Question, processes: Sequence[Process]) -> Sequence[bool]:
+        """What a question says of live actors."""
+        found: Sequence[bool] = self.behavior.ask(question, Actors(processes))
+        return found
+
+
+def _folds(size: int, state_bits: int) -> tuple[bool, ...]:
+    folds, used = [], 0
+    for _ in range(size):
+        folds.append(used + state_bits > BITS)
+        used = (BITS // 2 if folds[-1] else used) + state_bits
+    return tuple(folds)
+
+
+def question_of(function: Any, owner: type, is_of_party: bool, together: Callable[[list[Any]], bool]) -> Question:
+    """A property, however it is declared. One that takes ``self`` is asked of each running actor of its class."""
+    names = list(inspect.signature(function).parameters)
+
+    def question(actors: Actors) -> list[bool]:
+        if names[:1] == ["self"]:
+            asked = [one for one in actors.everybody() if type(one) is owner] if is_of_party else actors
+            found = [function(*(one, actors)[: len(names)]) for one in asked]
+        else:
+            found = [function(owner, actors) if len(names) == 2 else function(actors)]
+        if any(one is None for one in found):
+            raise ModelFault(f"{function.__name__} returns None, not a truth value", position_of(function))
+        return [together(found)]
+
+    return question
+
+
+def rightful(n: int, actors: Actors) -> list[bool]:
+    """For each node, whether it may lead; only leaders are asked."""
+    return [(one := actors[i]) is None or one.leader != i or bool(one.is_rightful(actors)) for i in range(n)]

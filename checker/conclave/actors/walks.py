@@ -1,0 +1,131 @@
+"""Random runs of all actors together. They give a first guess of the sizes, and histories to test live actors with.
+
+They follow the rules of ``model.py`` with the most common faults. No verdict is read from them.
+"""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Hashable, Iterator, Sequence
+from random import Random
+
+from conclave.actors.actor import defines
+from conclave.actors.local import Behavior, Local, Outcome
+from conclave.actors.process import Clock, Event, Kind, Message
+from conclave.language.network import ANY
+
+STEPS = 60
+_FAULT = 0.04
+"""How likely a fault of each kind is in a step, as long as one is left."""
+
+
+class Walk:
+    """One random run. It yields each move with the state that it starts from."""
+
+    def __init__(self, behavior: Behavior, initial: Sequence[Local], random: Random) -> None:
+        self._behavior, self._random, self._states = behavior, random, list(initial)
+        self._values = values = behavior.cast.values
+        self._left = {name: values[name] for name in ("crashes", "restarts", "losses", "duplicates", "delays")}
+        self._links: defaultdict[tuple[int, int], list[Message]] = defaultdict(list)
+        self._ticks: dict[tuple[int, Hashable], int] = {}
+        self._down: set[int] = set()
+        self._speeds = [random.choice((1, 1, 6, 40)) for _ in initial]  # messages pile up before a slow actor
+        self.longest = 0
+        """The most messages that a link has held."""
+
+    def __iter__(self) -> Iterator[tuple[Local, Outcome]]:
+        for _ in range(STEPS):
+            found = self._fault() or self._next()
+            if found is None:
+                continue
+            me, event = found
+            local = self._states[me]
+            if event.kind is not Kind.CRASH:
+                now = self._values["last_tick"] + 1 - self._ticks[me, Clock.clock] if Clock.clock in local.timers else 0
+                event = event._replace(suspected=sum(1 << j for j in self._down - {me}), now=now)
+            step = self._behavior.step(local, event)
+            is_cut = step.cuts and me < self._behavior.cast.n and self._happens("crashes", 0.3)
+            outcome = self._random.choice(step.cuts if is_cut else step.outcomes)
+            if outcome.move is not None:
+                yield local, outcome
+            if outcome.after is None or not self._apply(outcome.after, outcome):
+                return
+
+    def _happens(self, fault: str, chance: float = _FAULT) -> bool:
+        if not self._left[fault] or self._random.random() >= chance:
+            return False
+        self._left[fault] -= 1
+        return True
+
+    def _fault(self) -> tuple[int, Event] | None:
+        up = [i for i in range(self._behavior.cast.n) if i not in self._down]
+        if up and self._happens("crashes"):
+            return self._random.choice(up), Event(Kind.CRASH)
+        if self._down and self._happens("restarts", 5 * _FAULT):
+            self._down.remove(self._random.choice(sorted(self._down)))
+        if links := [link for link in self._links.values() if link]:
+            link = self._random.choice(links)
+            if self._happens("duplicates"):
+                link.insert(0, link[0])
+            elif self._happens("losses", 2 * _FAULT):
+                link.pop(0)
+        return None
+
+    def _next(self) -> tuple[int, Event] | None:
+        """An event that is enabled; None if time passes, or nothing happens."""
+        urgent: list[tuple[int, Event]] = []
+        late: list[tuple[int, Event]] = []
+        for me, local in enumerate(self._states):
+            if not local.is_running and me not in self._down:
+                urgent.append((me, Event(Kind.START)))
+            for timer, counts_ticks in local.timers.items():
+                if not self._ticks.get((me, timer)) and not self._is_held(local, timer):
+                    (urgent if counts_ticks else late).append((me, Event(Kind.TIMEOUT, timer)))
+        arrivals = [
+            (
+                target,
+                Event(Kind.MESSAGE, self._random.choice(link) if self._values["order"] is ANY else link[0], source),
+            )
+            for (source, target), link in self._links.items()
+            if link and self._states[target].is_running
+        ]
+        may_tick = not urgent and any(self._ticks.values()) and (not arrivals or self._happens("delays", 0.2))
+        events = urgent + arrivals + late
+        if may_tick and (not events or self._random.random() < 0.7):
+            self._ticks = {timer: max(left - 1, 0) for timer, left in self._ticks.items()}
+        elif events:
+            [(me, event)] = self._random.choices(events, [self._speeds[me] for me, _ in events])
+            if isinstance(event.what, Message):
+                self._links[event.sender, me].remove(event.what)
+            return me, event
+        return None
+
+    def _is_held(self, local: Local, timer: Hashable) -> bool:
+        behavior, kind = self._behavior, self._behavior.cast.kinds[local.me]
+        if defines(kind, "awaits_actor") and any(behavior.awaits(local, timer, other) for other in self._states):
+            return True
+        return defines(kind, "awaits_message") and any(
+            behavior.awaits(local, timer, (*ends, message))
+            for ends, link in self._links.items()
+            if local.me in ends
+            for message in link
+        )
+
+    def _apply(self, after: Local, outcome: Outcome) -> bool:
+        """Whether the run goes on after a move."""
+        me, room = after.me, self._values["room"]
+        self._states[me] = after
+        self._ticks |= {(me, timer): left for timer, left in outcome.ticks}
+        for target, message in outcome.sent:
+            if target not in self._down:
+                link = self._links[me, target]
+                if len(link) >= room > 0:
+                    return False
+                link.append(message)
+                self.longest = max(self.longest, len(link))
+        if not after.is_running:
+            self._down.add(me)
+            self._ticks = {timer: left for timer, left in self._ticks.items() if timer[0] != me}
+            for source in range(len(self._states)):
+                self._links.pop((source, me), None)
+        return True

@@ -1,0 +1,65 @@
+"""``conclave serve ACTOR --node K [name=value ...]``: run one actor on a real network."""
+
+from __future__ import annotations
+
+import argparse
+from typing import Any
+
+from conclave.command.common import DIFFERENT, EXPECTED
+
+NAME = "serve"
+
+
+def add_to(commands: Any) -> None:
+    """Declare the subcommand."""
+    command = commands.add_parser(
+        NAME,
+        help="run one node of an Actor on a real network",
+        description="Run one node or party of an Actor, with JSON over TCP and a file as its disk.",
+        epilog="Example: conclave serve ./highest.py n=3 --node 0",
+    )
+    command.add_argument("model", metavar="ACTOR", help="a file with a subclass of Actor: ./raft.py or ./raft.py:Raft")
+    command.add_argument("parameters", nargs="*", metavar="name=value", help="n, and the parameters of the class")
+    command.add_argument("--node", required=True, metavar="K", help="the number of a node, or the name of a party")
+    command.add_argument("--disk", metavar="FILE", help="its stable storage (default: CLASS-K.json)")
+    command.add_argument(
+        "--port", type=int, default=7400, help="node K listens on loopback at PORT + K (default: 7400)"
+    )
+    command.add_argument("--addresses", metavar="HOST:PORT,...", help="of each node and party, in place of loopback")
+    command.add_argument("--tick", type=float, default=0.1, metavar="S", help="seconds of a tick (default: 0.1)")
+    command.add_argument(
+        "--patience", type=float, default=10, metavar="S", help="seconds that a first start waits for the others (10)"
+    )
+    command.set_defaults(action=run)
+
+
+def run(chosen: argparse.Namespace) -> int:
+    """Do it until interrupted; the exit status."""
+    import asyncio
+    import logging
+
+    from conclave.actors.serve import serve
+    from conclave.base.errors import ConclaveError, UsageError
+    from conclave.checking.find_model import find_model
+    from conclave.language.parameter_words import parse_parameters
+    from conclave.language.tables import has_tables
+
+    model: Any = find_model(chosen.model)
+    if not has_tables(model):
+        raise UsageError(f"{chosen.model} is a model, which can only be checked: write an Actor (conclave help code)")
+    given = {word.partition("=")[0].strip() for word in chosen.parameters}
+    values = {name: value for name, value in parse_parameters(model, chosen.parameters).items() if name in given}
+    logging.basicConfig(level=logging.INFO, format="%(asctime)s %(message)s")
+    disk = chosen.disk or f"{model.__name__.lower()}-{chosen.node}.json"
+    addresses = chosen.addresses.split(",") if chosen.addresses else ()
+    options = {"port": chosen.port, "tick": chosen.tick, "patience": chosen.patience}
+    try:
+        asyncio.run(serve(model._kind, chosen.node, disk=disk, addresses=addresses, **options, **values))
+    except KeyboardInterrupt:
+        pass
+    except ConclaveError:
+        raise
+    except Exception:
+        logging.exception("the actor has raised an exception, and stops")
+        return DIFFERENT
+    return EXPECTED
