@@ -29,6 +29,7 @@ from conclave.compiler.conversion import (
     merged,
 )
 from conclave.compiler.expr import Expr
+from conclave.compiler.nested_loops import NestedLoops
 from conclave.compiler.symbolic_values import (
     NOTHING,
     Alias,
@@ -76,6 +77,7 @@ class Evaluator(ABC):
         self.aliases = Aliases(context)
         self.running: list[Frame] = []
         """The functions being executed, the outermost first."""
+        self.nested_loops = NestedLoops()
         self.mistakes: list[ModelMistake] | None = None
         """Where they are collected, so that the execution goes on after each."""
         self.only_looks = False
@@ -84,7 +86,7 @@ class Evaluator(ABC):
     def within(self, context: Context) -> Evaluator:
         """The same functions being executed, in another context."""
         other = type(self)(self.model, context)
-        other.running = self.running
+        other.running, other.nested_loops = self.running, self.nested_loops
         return other
 
     @abstractmethod

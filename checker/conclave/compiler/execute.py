@@ -9,6 +9,7 @@ from typing import Any
 
 from conclave.base.deadline import keep_going
 from conclave.base.errors import Disabled, ModelMistake, Position
+from conclave.base.stack import deep_stack
 from conclave.compiler import assignments, subscripts
 from conclave.compiler.context import Fork
 from conclave.compiler.evaluator import Evaluator
@@ -54,7 +55,15 @@ def execute_function(
     frame = Frame(function, names, run.context.path, callee.around if is_inner else None)
     run.running.append(frame)
     try:
-        return Executor(run, frame).result()
+        if len(run.running) > 1:
+            return Executor(run, frame).result()
+        with deep_stack():
+            return Executor(run, frame).result()
+    except RecursionError:
+        if len(run.running) > 1:
+            raise
+        problem = f"{function.name} is nested too deeply: it goes through hundreds of calls, or of ifs that return"
+        raise ModelMistake(problem, "look values up in a dict or a tuple, or write a loop", function.position) from None
     finally:
         run.running.pop()
 
@@ -265,6 +274,7 @@ class Executor:
     def _while(self, node: core.While) -> None:
         """Each turn is executed inside of the one before, so that the bounds of numbers show when the loop must end."""
         context, frame, false = self.context, self.frame, self.terms.false
+        loops = self.run.nested_loops
 
         def turns() -> None:
             entered: list[tuple[Fork, Names]] = []
@@ -280,7 +290,12 @@ class Executor:
                 if done == MOST_WHILE_TURNS:
                     context.check(false, TOO_MANY_TURNS, node.position)
                 else:
-                    self._turn(node.body)
+                    loops.enter(done + 1)  # how many turns there will be is not known
+                    try:
+                        loops.turn(node)
+                        self._turn(node.body)
+                    finally:
+                        loops.leave()
             for fork, names in reversed(entered):
                 goes_on = context.path is not false
                 context.join(fork, lambda: None)

@@ -75,15 +75,22 @@ def visit(
         return collection.produce(note, going_on, is_all)
     elements = listed(run, collection, node)
     since, entries = len(context.history), elements.entries(terms)
-    for k, (item, there) in enumerate(entries):
-        if going_on is not None and going_on() is terms.false:
-            return elements.is_ordered
-        if len(context.history) > since and is_unsettled(run, collection, since, node):
-            now = listed(run, collection, node)
-            if len(now.items) != len(entries) and not is_dict(run.peek(collection)):
-                raise run.refuse(f"{node.text} changes while a loop goes through it", f"write list({node.text})", node)
-            item = now.items[k]
-        note(item, there)
+    run.nested_loops.enter(len(entries))
+    try:
+        for k, (item, there) in enumerate(entries):
+            if going_on is not None and going_on() is terms.false:
+                return elements.is_ordered
+            if len(context.history) > since and is_unsettled(run, collection, since, node):
+                now = listed(run, collection, node)
+                if len(now.items) != len(entries) and not is_dict(run.peek(collection)):
+                    raise run.refuse(
+                        f"{node.text} changes while a loop goes through it", f"write list({node.text})", node
+                    )
+                item = now.items[k]
+            run.nested_loops.turn(node)
+            note(item, there)
+    finally:
+        run.nested_loops.leave()
     if entries and is_unsettled(run, collection, since, node) and is_dict(run.peek(collection)):
         grown = terms.lt(count_of(terms, entries), count_of(terms, run.peek(collection).entries(terms)))
         run.check(terms.not_(grown), "a dict gets a new key while a loop goes through it", node)

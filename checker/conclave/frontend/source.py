@@ -14,6 +14,7 @@ from types import CodeType, FunctionType
 from typing import Any
 
 from conclave.base.errors import ModelMistake, Position
+from conclave.base.stack import make_room
 from conclave.language.domains import Domain
 from conclave.language.source_places import LIBRARIES, SHIPPED, is_tool
 
@@ -193,7 +194,28 @@ def source_of(function: Callable[..., Any]) -> FunctionSource:
         raise ModelMistake(
             f"{function.__qualname__} is not what stands in its file now", "the file has changed: load it again", place
         )
+    _demand_shallow(found[0], file)
     return FunctionSource(function, found[0], file)
+
+
+DEEPEST = 350
+"""Levels of syntax in a function; each ``elif`` is one, and each operator in a row."""
+
+
+def _demand_shallow(tree: ast.FunctionDef | ast.Lambda, file: str) -> None:
+    level: list[ast.AST] = [tree]
+    for depth in range(DEEPEST):
+        level = [child for node in level for child in ast.iter_child_nodes(node) if child._fields]
+        if not level:
+            return
+        if depth == DEEPEST // 10:
+            make_room()
+    raise ModelMistake(
+        f"{getattr(tree, 'name', 'a lambda')} is nested more than {DEEPEST} levels deep; "
+        "each elif is a level, and each operator in a row",
+        "look values up in a dict or a tuple, or write a loop or sum(...)",
+        place_of(tree, file),
+    )
 
 
 @lru_cache(maxsize=256)

@@ -2,16 +2,12 @@
 
 from __future__ import annotations
 
-import sys
-
 from conclave.base.errors import UsageError
+from conclave.base.stack import make_room
 from conclave.language.formula import Formula
 
 DEEPEST = 1000
 """Operators within each other."""
-
-_FRAMES = 6
-"""Of Python, for each level of a formula, at most."""
 
 
 def not_too_deep(claim: Formula) -> Formula:
@@ -25,5 +21,5 @@ def not_too_deep(claim: Formula) -> Formula:
                 "count steps in a variable, and join conditions on states in a method"
             )
     if depth > DEEPEST // 10:
-        sys.setrecursionlimit(max(sys.getrecursionlimit(), 1000 + _FRAMES * depth))
+        make_room()
     return claim
