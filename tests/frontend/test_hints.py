@@ -77,6 +77,7 @@ HINTS = [
     ("us = self.s\nus |= {1}", ".copy()", "us = self.s.copy()\nus |= {1}"),
     ("us = vs = set()\nus |= self.s\nself.out = len(vs)", "us.update(...)", "us = vs = set()\nus.update(self.s)\nself.out = len(vs)"),
     ("for v in self.log:\n    self.log.remove(v)", "self.log.copy()", "for v in self.log.copy():\n    self.log.remove(v)"),
+    ("self.s = self.t\nself.t.clear()", "assign a .copy() to self.s", "self.s = self.t.copy()\nself.t.clear()"),
     ("self.flag = not self.maybe", "not in (None, 0)", "self.flag = not (self.maybe not in (None, 0))"),
 ]  # fmt: skip
 

@@ -42,6 +42,8 @@ sum(chain(self.log, self.s)) + sum(chain.from_iterable(p.votes for p in self.pee
 sum(map(abs, self.log)) + len(list(filter(None, self.log))) + sum(map(self.weight, filter(lambda j: j, self.Node)))
 reduce(lambda u, v: 2 * u + v, self.log, 1) + math.prod(self.log)
 self.maybe or 7
+sum(map(lambda u, v: u * v, self.log, self.a.values()))
+sum(set(q) <= self.s for q in combinations({0, 1, self.x}, 2))
 (self.x and self.a[0]) or self.a[1]
 len(self.s or self.t) + len(self.log or [1])
 self.x in [1, 3] and self.role in ("leader",) and self.maybe in {None, 2}
@@ -306,13 +308,15 @@ for j in set(self.Node) - {self.x}:
     self.out += j
     self.t.add(j)
 
-total, top, xs = 0, 0, []
+total, top, top2, xs = 0, 0, 0, []
 for v in {self.x, self.a[0], 2}:
     twice = 2 * v
     total += twice
     top = max(top, v)
+    if top2 < twice:
+        top2 = twice
     xs.append(v)
-self.out = total + 20 * top + 100 * sorted(xs)[0]
+self.out = total + 20 * top + top2 + 100 * sorted(xs)[0]
 
 def has_zero():
     for j in {0, self.x % 3}:
@@ -353,6 +357,9 @@ log, row = self.log, self.a
 log += [1]
 row[0] = len(log)
 
+self.s, self.t = self.t, self.s
+self.s.add(1)
+
 old = self.s
 self.s = set()
 self.s.add(1)
@@ -389,6 +396,8 @@ STALE = [
     "def size(of):\n    self.log.clear()\n    return len(of)\nself.out = size(self.log)",
     "votes = self.s\nvotes |= {1}\nself.out = len(votes)",
     "for v in self.log:\n    self.log.remove(v)",
+    "self.s = self.t = set()\nself.s.add(1)",
+    "self.peer[0] = self.peer[1]\nself.peer[1].term = 0",
     "for j, v in self.a.items():\n    self.a[(j + 1) % 3] = v",
 ]
 

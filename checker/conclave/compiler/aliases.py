@@ -6,8 +6,8 @@ that is only read holds a copy. Where Python would see a change that the copy la
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator
-from functools import reduce
 
 from conclave.base.errors import ModelMistake
 from conclave.compiler.context import Change, Context
@@ -25,6 +25,8 @@ class Aliases:
         self.context, self.terms = context, context.terms
         self._live: dict[Alias, Box] = {}
         """For those that are live on some path, where they are."""
+        self._shared: list[tuple[Alias, Alias, Expr]] = []
+        """Parts of the state that would be one object in Python, since one was assigned to the other on some path."""
 
     def of(self, place: Place) -> Alias:
         """A part of the state as it is now."""
@@ -98,6 +100,30 @@ class Aliases:
                 raise ModelMistake(problem, "read the part through self again after the assignment", node.position)
         return alias.place
 
+    def share(self, target: Place, value: Alias | Box) -> None:
+        """Note that a part of the state has been assigned an object that may change."""
+        context = self.context
+        source = value.place if isinstance(value, Alias) else context.stored.get(value)
+        if isinstance(value, Box):
+            context.stored[value] = target
+        if source is not None and source.rows != target.rows:
+            since, nothing = len(context.history), Value(target.type, ())
+            first = Alias(source, nothing, value.since if isinstance(value, Alias) else since)
+            self._shared.append((first, Alias(target, nothing, since), context.path))
+
+    def note(self, change: Change, node: Node) -> ModelWarning | None:
+        """Add a change to the history; a warning if Python would change another variable, too."""
+        context = self.context
+        context.history.append(change)
+        for *both, path in self._shared:
+            changes = [found for one in both for found in self._changes(one)]
+            is_one = not any(replaces for _, replaces in changes) and not context.exclude(path, change.path)
+            if is_one and any(one is change for one, _ in changes):
+                source, target = (_variable(one) for one in both)
+                problem = f"{node.text} changes one of {source} and {target}; in Python they would be one object"
+                return ModelWarning("alias", problem, f"assign a .copy() to {target}", node.position)
+        return None
+
     def _changes(self, alias: Alias) -> Iterator[tuple[Change, bool]]:
         """The changes of its cells since it was read, each with whether it replaces the object that Python holds."""
         history, chain = self.context.history, [alias]
@@ -112,14 +138,18 @@ class Aliases:
                 yield change, change.of.depth + change.in_place <= held.place.depth
 
 
+def _variable(alias: Alias) -> str:
+    """The variable that it is a part of, in the same words for all instances of a rule."""
+    return re.sub(r"^(self\.\w+).*", r"\1", alias.place.text)
+
+
 def _stale(alias: Alias, node: Node) -> ModelWarning:
-    variable = reduce(lambda text, end: text.partition(end)[0], "[.", alias.place.text.removeprefix("self."))
     of = alias.type.of if isinstance(alias.type, types.OptionalType) else alias.type
     is_nested = isinstance(of, types.MapType) and not of.of.is_scalar
     copied = "copy.deepcopy(...)" if is_nested else ".copy()"
     return ModelWarning(
         "alias",
-        f"{node.text} reads a copy of self.{variable} from before it changed in place; Python would see the change",
+        f"{node.text} reads a copy of {_variable(alias)} from before it changed in place; Python would see the change",
         f"to keep the old value, take it with {copied}; to see the new value, read it through self",
         node.position,
     )

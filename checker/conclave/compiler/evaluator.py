@@ -285,8 +285,6 @@ class Evaluator(ABC):
     def stored(self, thing: Any, of: types.Type, node: Node) -> Value:
         """``thing`` as what a part of the state holds; see ``Context.keeps_numbers``."""
         context, value = self.context, self.rvalue(thing, node)
-        if type(thing) is Box:
-            context.stored.add(thing)
         if isinstance(of, types.IntType) and type(value) is Cases:
             value = self.each(value, lambda one: self._as_number(one, of, node), node)
         inside = value.type if isinstance(value, Value) else None
@@ -466,19 +464,25 @@ class Evaluator(ABC):
             raise self.refuse(problem, "assign it to the variable after the last change, or assign a .copy()", node)
         return thing
 
+    def _note(self, change: Change, node: Node) -> None:
+        if (warning := self.aliases.note(change, node)) is not None:
+            warn(self.model, warning)
+
     def write(self, target: Place | Box, value: Any, node: Node, in_place: bool = True) -> None:
         """Let a part of the state or a box hold another value."""
         context = self.context
-        context.history.append(Change(target, context.path, in_place))
+        self._note(Change(target, context.path, in_place), node)
         if isinstance(target, Place):
             context.store(target, self.stored(value, target.type, node), node.position)
+            if type(value) in (Alias, Box):
+                self.aliases.share(target, value)
         else:
             context.refill(target, value)
 
     def update(self, target: Place | Box, k: int, change: Callable[[Expr], Expr], node: Node) -> None:
         """Replace leaf ``k`` of a part of the state, or of the value in a box, by a function of what it holds."""
         context = self.context
-        context.history.append(Change(target, context.path, True))
+        self._note(Change(target, context.path, True), node)
         if isinstance(target, Place):
             context.update(target, k, change, node.position)
         else:

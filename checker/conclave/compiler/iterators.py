@@ -5,10 +5,11 @@ from __future__ import annotations
 import itertools
 import math
 from collections.abc import Callable, Iterable, Sequence
+from dataclasses import replace
 from typing import Any
 
 from conclave.compiler.comparison import Entries
-from conclave.compiler.conversion import SORT_IT, count_of
+from conclave.compiler.conversion import count_of
 from conclave.compiler.evaluator import Evaluator
 from conclave.compiler.expr import Expr
 from conclave.compiler.iteration import (
@@ -169,9 +170,9 @@ def _combinations(run: Evaluator, node: Builtin, collection: Any, length: Any) -
     elements, count = listed(run, collection, node), known_number(run, length, "a length", node)
     demand_few(run, math.comb(len(elements.items), max(count, 0)), node)
     run.check(run.terms.bool(count >= 0), "a negative length", node)
-    if not elements.is_ordered and count > 1:  # which also decides the order within each tuple
-        raise run.refuse(f"{node.text} depends on the order of a set, which has none", SORT_IT, node)
     rows = _rows(run, itertools.combinations(elements.entries(run.terms), max(count, 0)))
+    if not elements.is_ordered and count > 1:  # which also decides the order within each tuple
+        rows = [(replace(row, is_ordered=False), there) for row, there in rows]
     return _over(run, LIST.holding(rows, elements.is_ordered), node)
 
 

@@ -118,12 +118,23 @@ def _accumulators(loop: core.For, function: core.Function) -> frozenset[str]:
     inner = (one for node in function.nodes if isinstance(node, core.Lambda) for one in core.walk(node))
     left = Counter(one.name for one in (*nodes, *inner) if isinstance(one, core.Local | core.Let))
     kinds: dict[str, set[Any]] = {}
+    extremes = dict(filter(None, map(_extreme, nodes)))
     for node in nodes:
         if isinstance(node, core.Assign | core.Update) and isinstance(node.target, core.Local):
-            kind, mentions = _change(node, node.target.name)
+            kind, mentions = (extremes[node], 2) if node in extremes else _change(node, node.target.name)
             kinds.setdefault(node.target.name, set()).add(kind)
             left[node.target.name] -= mentions
     return frozenset(name for name, found in kinds.items() if len(found) == 1 and None not in found and not left[name])
+
+
+def _extreme(node: core.Node) -> tuple[core.Node, str] | None:
+    """For ``if x > top: top = x`` and the like, the assignment, and whether that is ``min`` or ``max``."""
+    match node:
+        case core.If(_, core.Compare(_, relation, left, right), [core.Assign(_, value, target) as only], []):
+            is_pure = not any(isinstance(one, core.Call | core.Let) for one in core.walk(value))
+            if is_pure and relation[0] in "<>" and {left.text, right.text} == {value.text, target.text}:
+                return only, "max" if (relation[0] == ">") == (left.text == value.text) else "min"
+    return None
 
 
 def _change(node: core.Assign | core.Update, name: str) -> tuple[Any, int]:

@@ -186,9 +186,10 @@ class _Forms:
         clauses = core.Clause(self.at, outer, iterables, ()), core.Clause(self.at, inner, outer, ())
         return Generator(self.at, clauses, inner)
 
-    def map(self, function: Expression, over: Expression, /) -> Expression:
-        held = self.temporary()
-        return core.Let(self.at, held.name, function, self.each(over, lambda one: Call(self.at, held, (one,), ())))
+    def map(self, function: Expression, over: Expression, /, *others: Expression) -> Expression:
+        held, rows = self.temporary(), self.zip(over, *others) if others else over
+        calls = self.each(rows, lambda one: Call(self.at, held, (core.Spread(self.at, one) if others else one,), ()))
+        return core.Let(self.at, held.name, function, calls)
 
     def filter(self, function: Expression, over: Expression, /) -> Expression:
         held, one = self.temporary(), Local(self.at, "%each")
