@@ -23,6 +23,7 @@ from conclave import (
     Var,
     check,
     eventually,
+    eventually_always,
     invariant,
     receive,
     rule,
@@ -30,7 +31,7 @@ from conclave import (
     when,
 )
 from conclave.base.errors import ModelMistake
-from conclave.checking.engine import ask
+from conclave.checking.engine import ask, engines
 from conclave.command.main import main
 from conclave.runs.interpreter import Interpreter
 from conclave.runs.request import Request
@@ -312,3 +313,43 @@ def test_sizes_inside_of_messages():
     assert "hops in the messages of net grows" in check(Hops, most=-1).verdicts[0].reason
     with pytest.raises(ModelMistake, match="parameter message"):
         rule(message=Ping | Stop)(lambda self, message: None)
+
+
+class Late(Model):
+    """Each property is true as far as the first sizes go."""
+
+    x = Var(int)
+    net = Network(Range(2), carries=Bool)
+
+    @rule
+    def up(self):
+        when(self.x < 6)
+        self.x += 1
+
+    @rule
+    def send(self):
+        when(self.net.count(0, 1) < 3)
+        self.net.send(0, 1, True)
+
+    @invariant
+    def small(self):
+        return self.x < 6
+
+    @invariant
+    def short(self):
+        return self.net.count(0, 1) < 3
+
+    @temporal
+    def stays_small(self):
+        return eventually_always(self.small)
+
+
+@pytest.mark.parametrize("engine", [name for name in engines() if name not in ("every-n", "auto", "simulate")])
+def test_no_engine_proves_what_holds_of_small_sizes_alone(engine):
+    for name in ("small", "short", "stays small"):
+        assert check(Late, engine=engine, properties=name).verdict(name).outcome in (Outcome.VIOLATED, Outcome.UNKNOWN)
+
+
+def test_a_proof_for_links_of_any_length_names_no_size():
+    run = check(Heartbeat, engine="bdd")
+    assert run.holds and run.sizes == ()

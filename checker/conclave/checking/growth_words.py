@@ -8,6 +8,7 @@ from collections.abc import Iterable
 
 from conclave.frontend.source import source_of
 from conclave.language.model import Action, Model, Rule
+from conclave.language.network import Order
 from conclave.language.sizes import NEGATIVE
 from conclave.runs.pumping import Pump
 
@@ -20,6 +21,8 @@ def growth_in_words(pump: Pump, model: Model) -> str:
     if name in model.networks:
         source, target = place.removeprefix(name)[1:-1].split("][")
         place, remedy = f"the link of {name} from {source} to {target}", _for_link(name, pump.rule)
+        if model.networks[name].order is Order.FIFO:
+            remedy += ". Without an edit, --engine bdd may prove properties for links of any length"
     else:
         remedy = _for_variable(pump)
         holder, field = re.split(r"[.\[]", place.removeprefix(_INSIDE))[0], place.rpartition("]")[2].lstrip(".")

@@ -13,6 +13,7 @@ from dataclasses import replace
 from conclave.base.deadline import GaveUp, until
 from conclave.base.errors import ModelMistake
 from conclave.checking.engine import AUTO, EXPLORER, engines
+from conclave.checking.engines.bdd import DIAGRAMS
 from conclave.checking.growth_words import growth_in_words
 from conclave.checking.open_types import demand_not_listed
 from conclave.checking.unknown_verdicts import nothing_known
@@ -233,9 +234,8 @@ class _Sizing:
         if run.figures is not None:
             is_enough = run.figures.complete
         else:
-            is_enough = self._engine != "every-n" and any(
-                one.outcome is Outcome.HOLDS and not one.has_witness for one in run.verdicts
-            )
+            errors = (one.outcome for one in run.verdicts if one.property == NO_MODEL_ERROR.name)
+            is_enough = Outcome.HOLDS in errors and self._engine != DIAGRAMS  # whose links may have no capacity
         sizes = tuple(sizes_in_words(run.model)) if is_enough and not self._endless else ()
         return replace(run, verdicts=tuple(map(known, run.verdicts)), sizes=sizes)
 

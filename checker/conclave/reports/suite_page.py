@@ -87,6 +87,8 @@ def _cell(row: SuiteRow, verdict: Verdict, identity: str) -> Markup:
 def _length(verdict: Verdict) -> str:
     if verdict.trace is None:
         return ""
+    if not len(verdict.trace):
+        return "from the start"
     return ("a loop, " if verdict.trace.loop_start is not None else "in ") + plural(len(verdict.trace), "step")
 
 

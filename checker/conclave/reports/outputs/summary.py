@@ -86,7 +86,7 @@ def _cell(row: SuiteRow, verdict: Verdict | None) -> str:
     differs = bool(row.differences_of(verdict.property))
     words = verdict.outcome.marked
     if verdict.outcome is Outcome.VIOLATED and verdict.trace is not None:
-        words += f" in {len(verdict.trace)}"
+        words += f" in {len(verdict.trace)}" if len(verdict.trace) else " from the start"
     return f"**≠ {words}**" if differs else words
 
 
