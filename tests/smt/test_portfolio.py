@@ -116,11 +116,11 @@ class WideLock(Lock):
 def test_the_verdict_names_the_method(model, engine, method):
     found = check(model, properties="one", engine=engine).verdict("one")
     assert found.outcome is Outcome.HOLDS
-    assert found.scope.endswith(method)
+    assert found.reason.startswith(f"{method};")
 
 
 def test_no_engine_is_auto():
-    assert check(WideLock, properties="one").verdict("one").scope.endswith("by k-induction with k=2")
+    assert check(WideLock, properties="one").verdict("one").reason.startswith("by k-induction with k=2")
 
 
 def test_a_certificate_gets_an_invariant_where_k_is_greater_than_one(tmp_path):

@@ -26,7 +26,7 @@ class SymbolicResult:
         may do: an empty list). None where the proof is not of this form.
     listed: how many states were listed without Z3, on which the answer rests; 0 where Z3 alone gave it.
     interrupted: whether somebody stopped the engine.
-    method: which of several methods of the engine decided, in words.
+    method: which of several methods of the engine has found the run, in words.
     """
 
     outcome: Outcome
@@ -42,7 +42,9 @@ class SymbolicResult:
     method: str = ""
 
     def by(self, method: str) -> SymbolicResult:
-        """The same, as the answer of a method."""
+        """The same, as the answer of a method. The reason of a proof names it."""
+        if self.outcome is Outcome.HOLDS:
+            return replace(self, reason=f"by {method}; {self.reason}")
         return replace(self, method=method)
 
 
