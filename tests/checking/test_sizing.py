@@ -179,6 +179,23 @@ def test_a_link_that_fills_forever_is_named_with_its_steps():
     assert all(word in reason for word in ("from 0 to 1", "prepare()", "beat()", "when(self.net.count(0, 1) == 0)"))
 
 
+def test_the_remedy_is_about_the_link_that_grows():
+    class Answers(Model):
+        net = Network(Range(2), carries=Bool)
+
+        @rule
+        def ask(self):
+            when(self.net.count(0, 1) == 0)
+            self.net.send(0, 1, True)
+
+        @receive(net)
+        def answer(self, i, sender, message):
+            if i == 1:
+                self.net.send(1, 0, True)
+
+    assert "when(self.net.count(1, 0) == 0)" in check(Answers).verdict("no model error").reason
+
+
 @pytest.mark.parametrize("most", [60, 700])
 def test_a_number_with_a_distant_bound_does_not_grow_forever(most):
     run = check(Terms, most=most, properties=["no model error", "positive"])

@@ -41,13 +41,12 @@ def _for_link(network: str, rule: Rule) -> str:
         for node in source.nodes
         if isinstance(node, ast.Call) and ast.unparse(node.func).endswith(f".{network}.send") and len(node.args) > 1
     ]
-    ends = ", ".join(map(ast.unparse, sends[0].args[:2])) if sends else "i, j"
-    line = f" (line {source.position(sends[0]).line})" if sends else ""
+    which, ends = f"each send of {rule.name}", "source, target"
+    if len(sends) == 1:
+        which = f"the send in {rule.name} (line {source.position(sends[0]).line})"
+        ends = ", ".join(map(ast.unparse, sends[0].args[:2]))
     count = f"self.{network}.count({ends})"
-    return (
-        f"Before the send in {rule.name}{line}, write when({count} == 0) to let the sender wait, "
-        f"or within({count} < 2) to bound the model"
-    )
+    return f"Before {which}, write when({count} == 0) to let the sender wait, or within({count} < 2) to bound the model"
 
 
 def _for_variable(pump: Pump) -> str:

@@ -84,8 +84,10 @@ class _Pumping:
                     loop = tuple(steps[start:end])
                     if grown := self._repeat(states[end], loop):
                         size = min(grown, key=lambda one: bool(one.keyword))  # a bound on a number may bound all
-                        raising = [k for k in range(start, end) if size in _grown(used[k], used[k + 1])] or [start]
-                        rule = min((self._rules[steps[k].rule] for k in raising), key=lambda one: bool(one.network))
+                        raising = [k for k in range(start, end) if _raises(used[k], used[k + 1], size, grown[size])]
+                        rule = min(
+                            (self._rules[steps[k].rule] for k in raising or [start]), key=lambda one: bool(one.network)
+                        )
                         self._found.pump = Pump(tuple(steps[:start]), loop, size, grown[size], rule)
                         return self._found
         return self._found
@@ -167,6 +169,11 @@ def _grown(before: dict[tuple[Size, str], int], after: dict[tuple[Size, str], in
         if number > before.get((size, place), 0):
             found.setdefault(size, place)
     return found
+
+
+def _raises(before: dict[tuple[Size, str], int], after: dict[tuple[Size, str], int], size: Size, place: str) -> bool:
+    """Whether a step makes this collection grow; or any number, since these are copied from one place to another."""
+    return after.get((size, place), 0) > before.get((size, place), 0) if size.keyword else size in _grown(before, after)
 
 
 def _is_open(of: Type) -> bool:
