@@ -48,7 +48,10 @@ _PACKAGE = Path(__file__).parent.parent
 @cache
 def checker_files() -> tuple[Path, ...]:
     """The checker's own files, with the claims about elections; the shipped models are none of it."""
-    files = {*_PACKAGE.glob("**/*.py"), *_PACKAGE.glob("specs/*.py")}  # specs may be a link, which ** does not follow
+    files = {
+        *_PACKAGE.glob("**/*.py"),
+        *(_PACKAGE / "specs").rglob("*.py"),
+    }  # specs may be a link, which ** does not follow
     return tuple(sorted(files - {*_PACKAGE.glob("models/*.py")}))
 
 

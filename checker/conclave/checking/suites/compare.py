@@ -8,7 +8,7 @@ from dataclasses import dataclass, replace
 from conclave.base.errors import Position, UsageError
 from conclave.checking.corrections import Correction, corrections_of
 from conclave.checking.suites.cross_check import Contradiction, contradictions
-from conclave.checking.suites.suite import SIZES, UNTIL, Configuration
+from conclave.checking.suites.suite import SIZES, UNTIL, Configuration, suite_files
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.language.warnings import ModelWarning
 from conclave.runs.claims import not_claimed, plain
@@ -61,7 +61,7 @@ class Checked:
     @property
     def corrections(self) -> list[Correction]:
         """The corrections of shipped models that may be why it is not as expected."""
-        if self.run is None or not self.differences:
+        if self.run is None or not self.differences or self.configuration.suite in suite_files():
             return []
         is_later = bool(self.configuration.properties)  # which those releases did not record
         found = corrections_of(type(self.run.model))
