@@ -152,6 +152,14 @@ def test_a_suite_in_another_folder_gives_the_configurations(capsys: pytest.Captu
         assert "one more\n    small: holds → violated" in capsys.readouterr().out
 
 
+def test_actors_whose_models_are_made_for_them(capsys: pytest.CaptureFixture[str]) -> None:
+    actor = "from conclave import Actor\nfrom limits import LIMIT\nclass Idle(Actor):\n    def on_start(self): pass\n"
+    commit({"m.py": actor, "limits.py": LIMIT})
+    Path("limits.py").write_text("LIMIT = 3\n")
+    assert main(["diff", "--since", "main"]) == EXPECTED
+    assert "  same  main:m.py:Idle" in capsys.readouterr().out
+
+
 def test_a_submodule(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> None:
     Path("lib").mkdir()
     with monkeypatch.context() as inside:

@@ -11,6 +11,7 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from conclave import UNLIMITED
+from conclave.language.data_types import ClassType
 from conclave.language.ever_sent import SaidType
 from conclave.language.types import (
     BagType,
@@ -76,6 +77,7 @@ def compound(inner: st.SearchStrategy[tuple[Type, Plain, object]]) -> st.SearchS
     return st.one_of(
         plain.map(lambda a: (OptionalType(a[0]), a[1], ("Some", a[2], True))),
         plain.map(lambda a: (OptionalType(a[0]), None, ("None", (), False))),
+        inner.map(lambda a: (ClassType((("0", a[0]),), tuple), (a[1],), (a[2],))),
         inner.map(lambda a: (FifoType(a[0], 2), (a[1], a[1]), [a[2], a[2]])),
         inner.map(lambda a: (MapType(BoolType(), a[0]), (a[1], a[1]), {False: a[2], True: a[2]})),
         st.builds(lambda a, b: (RecordType((("a", a[0]), ("b", b[0]))), (a[1], b[1]), (a[2], b[2])), inner, inner),

@@ -11,6 +11,7 @@ from functools import cached_property
 from pathlib import Path
 
 from conclave.base.errors import ConclaveError
+from conclave.base.sent_files import PACKAGE
 from conclave.checking.comparing.model_files import model_files
 from conclave.checking.comparing.old_tree import OldTree, old_tree
 from conclave.checking.comparing.repository import changed_since, files_in, root_of_repository
@@ -74,7 +75,7 @@ class ChangedModels:
             if path.is_relative_to(here) and path.suffix == ".toml" and path.is_file() and is_suite(path):
                 read_suite(path)  # raises for a mistake
         named = [_file_of(suite) for suite in self.suites if suite.path.is_relative_to(here)]
-        found = [path for path in model_files(files_in(self.root, "*.py")) if path.is_relative_to(here)]
+        found = [path for path in model_files(files_in(self.root, "*.py")) if _is_of(here, path)]
         own = [path for path in found if path in self._changed or not self._is_test(path)]
         gone = self._gone(here)
         for file in dict.fromkeys([*own, *filter(None, named)]):
@@ -126,7 +127,7 @@ class ChangedModels:
 
     def _gone(self, here: Path) -> dict[tuple[Path, str], type[Model]]:
         """By file and name, the models that changed files have lost."""
-        changed = [path for path in sorted(self._changed) if path.suffix == ".py" and path.is_relative_to(here)]
+        changed = [path for path in sorted(self._changed) if path.suffix == ".py" and _is_of(here, path)]
         if not changed:
             return {}
         were_models = {*model_files(path for path in self._tree.folder.rglob("*.py") if path.is_file())}
@@ -156,6 +157,11 @@ class ChangedModels:
         """Whether a file is one of tests, whose models are often wrong on purpose, or huge without parameters."""
         folders: Sequence[str] = file.relative_to(Path.cwd().resolve()).parts[:-1]
         return file.name.startswith("test_") or not {"test", "tests"}.isdisjoint(folders)
+
+
+def _is_of(folder: Path, file: Path) -> bool:
+    """Whether a file is in a folder, and none of the checker's own."""
+    return file.is_relative_to(folder) and not file.is_relative_to(PACKAGE.resolve())
 
 
 def _file_of(suite: Suite) -> Path | None:

@@ -60,7 +60,7 @@ def _outline(text: bytes) -> _Outline | None:
             module = getattr(node, "module", None) or ""
             found.imports.update(part for alias in node.names for part in f"{module}.{alias.name}".split("."))
             found.derived.extend((alias.asname, {alias.name}) for alias in node.names if alias.asname)
-            if module.partition(".")[0] == "conclave":
+            if module.startswith(("conclave.models", "conclave.language")):
                 found.from_conclave.update(alias.name for alias in node.names)
             elif isinstance(node, ast.ImportFrom) and not module:  # from . import *
                 found.imports.add("__init__")

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import contextlib
 import inspect
+import re
 import sys
 from collections.abc import Iterator, Sequence
 from importlib.machinery import ModuleSpec
@@ -16,6 +17,9 @@ from conclave.base.errors import ModelMistake, UsageError
 from conclave.checking.comparing.repository import root_of_repository, unpack
 from conclave.checking.dependencies import is_of_the_checker
 from conclave.checking.sibling_modules import FromSource, forget_neighbors_in, is_library
+
+_OF_A_MODEL = re.compile(r"\bmodel_[0-9a-f]{16}$")
+"""The name that the file of a model is loaded under: made of its path, so that no module of today has it."""
 
 
 class OldTree:
@@ -55,12 +59,14 @@ class OldTree:
             sys.path[:] = path
             self._modules = self._take_out(self.folder)
             sys.modules.update({name + self._suffix: module for name, module in self._modules.items()})
+            sys.modules.update({name: module for name, module in self._modules.items() if _OF_A_MODEL.search(name)})
             self._move_classes("", self._suffix)
             _put_in(present)
 
     def close(self) -> None:
         """Forget all that was loaded from it."""
         forget_neighbors_in(self.folder)
+        self._take_out(self.folder)
         for name in [name for name in sys.modules if name.endswith(self._suffix)]:
             del sys.modules[name]
 

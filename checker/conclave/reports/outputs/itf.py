@@ -14,7 +14,7 @@ from __future__ import annotations
 import json
 from typing import Any
 
-from conclave.language.data_types import LiteralType, UnionType
+from conclave.language.data_types import ClassType, LiteralType, UnionType
 from conclave.language.ever_sent import SaidType
 from conclave.language.model import State
 from conclave.language.sizes import SIZES
@@ -92,6 +92,8 @@ def itf_value(of: Type, value: Plain) -> Any:
         case UnionType():
             variant, own = of.variant(value)
             return {"tag": str(variant), "value": itf_value(variant, own)}
+        case ClassType() if of.cls is tuple:
+            return {"#tup": [itf_value(part, held) for part, held in zip(of.types, value, strict=True)]}
         case RecordType():
             fields = {name: itf_value(part, held) for (name, part), held in zip(of.fields, value, strict=True)}
             return fields | ({"is_record": True} if fields.keys() == {"tag", "value"} else {})
