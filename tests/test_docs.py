@@ -31,7 +31,7 @@ from conclave.command.common import DIFFERENT, EXPECTED, MISTAKE
 from conclave.command.main import main
 from conclave.language.model import Model
 from conclave.reports.evidence import ending
-from conclave.reports.sequence_svg import sequence_svg
+from conclave.reports.sequence.svg import sequence_svg
 from tests import random_cases
 from tests.published.test_counts import FILES as PUBLISHED
 

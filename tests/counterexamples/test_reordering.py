@@ -8,9 +8,9 @@ import pytest
 
 from conclave import UNLIMITED
 from conclave.counterexamples.reordering import REORDERED, actors_of, retell, switches
-from conclave.reports.diagram_text import diagram_text
 from conclave.reports.evidence import player
 from conclave.reports.markup import escape
+from conclave.reports.sequence.text import diagram_text
 from conclave.reports.text import trace_text
 from conclave.runs.interpreter import Interpreter
 from conclave.runs.trace import Trace

@@ -12,8 +12,8 @@ from itertools import combinations, pairwise
 from xml.etree import ElementTree
 
 from conclave.reports.flow import flow_of, idle_steps
-from conclave.reports.sequence_layout import NARROW, WIDE
-from conclave.reports.sequence_svg import draw
+from conclave.reports.sequence.layout import NARROW, WIDE
+from conclave.reports.sequence.svg import draw
 from conclave.runs.trace import Trace
 
 _MONO, _SANS = 0.602, 0.62

@@ -8,8 +8,8 @@ import pytest
 
 from conclave import check
 from conclave.reports.cuts import Cut, cuts_of, in_lines
-from conclave.reports.diagram_text import diagram_text
-from conclave.reports.sequence_svg import sequence_svg
+from conclave.reports.sequence.svg import sequence_svg
+from conclave.reports.sequence.text import diagram_text
 from conclave.reports.text import trace_text
 from conclave.runs.trace import Trace
 from tests.reports.examples import Hasty, Served, random_run, run

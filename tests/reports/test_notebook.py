@@ -9,7 +9,7 @@ from xml.etree import ElementTree
 
 from conclave.base.errors import ModelMistake, Position
 from conclave.reports import notebook  # noqa: F401
-from conclave.reports.sequence_svg import sequence_svg
+from conclave.reports.sequence.svg import sequence_svg
 from conclave.reports.text import trace_text
 from tests.reports.browser import Browser
 from tests.reports.examples import Hostile, busy_run, made_run, run, two_leaders

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Any
 from conclave.command.common import EXPECTED, add_configuration
 
 if TYPE_CHECKING:
-    from conclave.reports.small_graph import SmallGraph
+    from conclave.reports.graphs.small_graph import SmallGraph
 
 NAME = "graph"
 
@@ -40,7 +40,7 @@ def run(chosen: argparse.Namespace) -> int:
     from conclave.language.parameter_words import bind, parse_parameters, title_of
     from conclave.language.sizes import roomy
     from conclave.language.tables import has_tables
-    from conclave.reports.small_graph import fold, reachable_graph
+    from conclave.reports.graphs.small_graph import fold, reachable_graph
 
     kind = Path(chosen.output).suffix
     kinds = _kinds()
@@ -61,7 +61,7 @@ def run(chosen: argparse.Namespace) -> int:
 
 
 def _kinds() -> dict[str, Callable[[SmallGraph], str]]:
-    from conclave.reports.graph_files import aldebaran, dot, graphml
-    from conclave.reports.small_graph_svg import small_graph_svg
+    from conclave.reports.graphs.files import aldebaran, dot, graphml
+    from conclave.reports.graphs.svg import small_graph_svg
 
     return {".svg": small_graph_svg, ".png": small_graph_svg, ".graphml": graphml, ".dot": dot, ".aut": aldebaran}

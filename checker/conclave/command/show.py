@@ -129,7 +129,7 @@ def _run(verdict: Verdict, trace: Trace, everything: bool, diagram: bool) -> str
 
         runs.append(trace_text(trace, terminal_width()))
     if has_words or diagram or everything:
-        from conclave.reports.diagram_text import diagram_text
+        from conclave.reports.sequence.text import diagram_text
 
         runs.append(diagram_text(replace(trace, remark="") if runs else trace, terminal_width() or 100))
     return PARAGRAPH.join(runs)

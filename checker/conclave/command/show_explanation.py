@@ -89,7 +89,7 @@ def show_explanation(found: Explanation, run: Run, diagram: bool) -> None:
     else:
         _show_stuck(found)
     if diagram:
-        from conclave.reports.diagram_text import diagram_text
+        from conclave.reports.sequence.text import diagram_text
 
         names = (f"{node_name(found.trace.model, node)} is {name}" for name, node in found.names.nodes.items())
         print(f"\n{', '.join(names)}\n\n{diagram_text(found.trace, terminal_width() or 100)}")

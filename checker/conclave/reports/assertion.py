@@ -8,7 +8,7 @@ from dataclasses import replace
 from conclave.checking.simplify_counterexample import retold
 from conclave.checking.suites.compare import Checked
 from conclave.language.tables import has_tables
-from conclave.reports.diagram_text import diagram_text
+from conclave.reports.sequence.text import diagram_text
 from conclave.reports.text import trace_text
 from conclave.runs.verdict import Outcome, Run, Verdict
 

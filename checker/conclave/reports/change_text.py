@@ -9,8 +9,8 @@ from textwrap import indent
 
 from conclave.checking.comparing.change import VersionChange
 from conclave.checking.comparing.changed_models import NotCompared
-from conclave.reports.diagram_text import diagram_text
 from conclave.reports.outputs.summary import fenced
+from conclave.reports.sequence.text import diagram_text
 from conclave.runs.trace import Trace
 from conclave.runs.verdict import Outcome, Verdict
 from conclave.runs.words import listed

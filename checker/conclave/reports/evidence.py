@@ -5,8 +5,8 @@ from __future__ import annotations
 from conclave.reports.flow import Flow, flow_of, idle_steps
 from conclave.reports.markup import NOTHING, Markup, element, embedded_json, join
 from conclave.reports.page import paragraph
-from conclave.reports.sequence_layout import NARROW, WIDE
-from conclave.reports.sequence_svg import draw
+from conclave.reports.sequence.layout import NARROW, WIDE
+from conclave.reports.sequence.svg import draw
 from conclave.reports.standalone.in_report import Explorer
 from conclave.reports.text import trace_text
 from conclave.reports.trace_data import trace_data

@@ -14,7 +14,7 @@ from conclave.reports.evidence import ending, mark
 from conclave.reports.markup import NOTHING, Markup, element, join
 from conclave.reports.page import paragraph, warning_boxes
 from conclave.reports.resources import resource
-from conclave.reports.sequence_svg import sequence_svg
+from conclave.reports.sequence.svg import sequence_svg
 from conclave.reports.text import trace_text
 from conclave.runs.chances import Chances
 from conclave.runs.pictures import drawn_by, written_by

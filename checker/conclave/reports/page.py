@@ -13,7 +13,7 @@ from conclave.reports.resources import resource
 from conclave.runs.verdict import grouped
 from conclave.runs.words import place_words
 
-_STYLES = ("colors.css", "dark.css", "marks.css", "sequence.css", "page.css")
+_STYLES = ("colors.css", "dark.css", "marks.css", "sequence/sequence.css", "page.css")
 
 
 def page(

@@ -10,7 +10,7 @@ from conclave.reports.markup import NOTHING, Markup, element, join
 from conclave.reports.page import page, paragraph, plural, slug, warning_boxes
 from conclave.reports.quantity_words import cost_words, extremes
 from conclave.reports.resources import resource
-from conclave.reports.sequence_svg import sequence_svg
+from conclave.reports.sequence.svg import sequence_svg
 from conclave.reports.standalone.in_report import Explorer, explorer_of, scripts_of
 from conclave.runs.environment import absent_faults
 from conclave.runs.verdict import Figures, Outcome, RuleFigures, Run, Verdict, grouped

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 from conclave.reports.flow import Flow
-from conclave.reports.sequence_arrows import arrow_title
+from conclave.reports.sequence.arrows import arrow_title
 from conclave.reports.source_lines import MethodSource, SourceLines
 from conclave.reports.state_table import StateTable
 from conclave.runs.trace import TraceStep

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import pytest
 
+from conclave.reports.graphs.small_graph import reachable_graph
 from conclave.reports.live.look import elected, look, satisfies
 from conclave.reports.live.walk import Walk
-from conclave.reports.small_graph import reachable_graph
 from tests.reports.examples import Hasty
 
 

@@ -13,8 +13,8 @@ from conclave.reports.evidence import ending
 from conclave.reports.flow import ask, flow_of
 from conclave.reports.live.look import Found, elected, is_asked_in, look, satisfies
 from conclave.reports.live.walk import Walk
-from conclave.reports.sequence_layout import WIDE
-from conclave.reports.sequence_svg import draw
+from conclave.reports.sequence.layout import WIDE
+from conclave.reports.sequence.svg import draw
 from conclave.reports.state_table import StateTable
 from conclave.reports.trace_data import trace_data
 from conclave.runs.real_numbers import names_with_distances

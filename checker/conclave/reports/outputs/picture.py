@@ -8,7 +8,7 @@ from conclave.runs.verdict import Run
 
 def _of_run(run: Run) -> str | None:
     from conclave.reports.evidence import ending
-    from conclave.reports.sequence_svg import sequence_svg
+    from conclave.reports.sequence.svg import sequence_svg
 
     shown = next((verdict for verdict in run.with_traces), None)
     return None if shown is None or shown.trace is None else f"{sequence_svg(shown.trace, ending(shown))}\n"

@@ -1,4 +1,4 @@
-/* Where everything stands in a diagram, as reports/sequence_layout.py has it: lanes shrink to the room there is, rows grow until
+/* Where everything stands in a diagram, as reports/sequence/layout.py has it: lanes shrink to the room there is, rows grow until
    all words fit. Here it is done again, since no Python has seen the runs that people click together. */
 const SIZES = { gutter: 58, row: 44, top: 30, box: 26, dot: 13, tail: 30, foot: 34, band: 14, boxLetter: 7.3, sign: 16 };
 const short = (text, most) => text.length <= most ? text : `${text.slice(0, Math.max(most - 1, 1))}…`;

@@ -6,7 +6,7 @@ import json
 import textwrap
 
 from conclave.language.parameter_words import shown_parameters, title_of
-from conclave.reports.diagram_text import diagram_text
+from conclave.reports.sequence.text import diagram_text
 from conclave.runs.words import initial_lines
 from conclave.systems.conformance.conform import along
 from conclave.systems.conformance.pair import Pair

@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-from conclave.reports.graph_layout import layout_of
-from conclave.reports.graph_levels import Route, Sizes
+from conclave.reports.graphs.layout import layout_of
+from conclave.reports.graphs.levels import Route, Sizes
+from conclave.reports.graphs.small_graph import MOST_DRAWN, GraphEdge, GraphNode, SmallGraph, fold
 from conclave.reports.markup import Markup, element, join
 from conclave.reports.resources import resource
-from conclave.reports.sequence_labels import cut
-from conclave.reports.small_graph import MOST_DRAWN, GraphEdge, GraphNode, SmallGraph, fold
+from conclave.reports.sequence.labels import cut
 
 _MARGIN = 28.0
 _COLORS = 8
@@ -18,7 +18,7 @@ _MOST_LABELLED = 40
 _MOST_FOLDED = 16
 """Of more groups than this, with all that leads from one to the other, a picture is a tangle."""
 _MOST_LETTERS = 32
-_STYLES = ("colors.css", "dark.css", "small_graph.css")
+_STYLES = ("colors.css", "dark.css", "graphs/small_graph.css")
 
 
 def small_graph_svg(graph: SmallGraph) -> str:

@@ -16,9 +16,9 @@ import pytest
 from conclave.base.errors import UsageError
 from conclave.models.bully import Bully
 from conclave.models.chang_roberts import ChangRoberts
-from conclave.reports.graph_files import aldebaran, aldebaran_lines, dot, graphml, to_networkx
-from conclave.reports.small_graph import SmallGraph, fold, reachable_graph
-from conclave.reports.small_graph_svg import small_graph_svg
+from conclave.reports.graphs.files import aldebaran, aldebaran_lines, dot, graphml, to_networkx
+from conclave.reports.graphs.small_graph import SmallGraph, fold, reachable_graph
+from conclave.reports.graphs.svg import small_graph_svg
 from conclave.runs.interpreter import Interpreter
 from tests.reports.browser import Browser
 from tests.reports.examples import Hasty, Hostile

@@ -10,9 +10,9 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from conclave.reports.graph_layout import Layout, Sizes, layout_of
-from conclave.reports.graph_levels import by_levels
-from conclave.reports.small_graph import GraphEdge, GraphNode, SmallGraph
+from conclave.reports.graphs.layout import Layout, Sizes, layout_of
+from conclave.reports.graphs.levels import by_levels
+from conclave.reports.graphs.small_graph import GraphEdge, GraphNode, SmallGraph
 
 
 def graph(count: int, pairs: list[tuple[int, int]]) -> SmallGraph:

@@ -6,7 +6,7 @@ from collections.abc import Iterable, Iterator, Sequence
 
 import networkx
 
-from conclave.reports.small_graph import SmallGraph
+from conclave.reports.graphs.small_graph import SmallGraph
 
 
 def to_networkx(graph: SmallGraph) -> networkx.MultiDiGraph[int]:

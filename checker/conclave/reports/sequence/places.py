@@ -11,7 +11,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from itertools import pairwise
 
-from conclave.reports.sequence_labels import LABEL_LINE, LETTER, Area, Ground, Label, Point
+from conclave.reports.sequence.labels import LABEL_LINE, LETTER, Area, Ground, Label, Point
 
 _BESIDE, _BELOW = 7.0, 4.0
 """So far from its arrow a label stands, to its side and above or below."""

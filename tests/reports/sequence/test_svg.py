@@ -8,7 +8,7 @@ from hypothesis import strategies as st
 
 from conclave import UNLIMITED, Clocks, Network, receive, rule
 from conclave.reports.flow import flow_of
-from conclave.reports.sequence_svg import draw, sequence_svg
+from conclave.reports.sequence.svg import draw, sequence_svg
 from tests.reports.examples import Hasty, busy_run, random_run, run, two_leaders
 from tests.reports.measure import drawn, troubles
 

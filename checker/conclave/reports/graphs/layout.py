@@ -7,8 +7,8 @@ import re
 import shutil
 import subprocess
 
-from conclave.reports.graph_levels import Layout, Place, Route, Sizes, by_levels
-from conclave.reports.small_graph import SmallGraph
+from conclave.reports.graphs.levels import Layout, Place, Route, Sizes, by_levels
+from conclave.reports.graphs.small_graph import SmallGraph
 
 _PATIENCE = 10.0
 """Seconds that Graphviz may take."""

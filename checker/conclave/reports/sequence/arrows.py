@@ -6,8 +6,8 @@ from collections.abc import Iterable, Sequence
 from itertools import pairwise
 
 from conclave.reports.flow import Flow
-from conclave.reports.sequence_frame import BOX, DOT, TOP, SequenceLayout
-from conclave.reports.sequence_labels import Area, Line, Point
+from conclave.reports.sequence.frame import BOX, DOT, TOP, SequenceLayout
+from conclave.reports.sequence.labels import Area, Line, Point
 from conclave.runs.arrows import Arrow, Fate
 from conclave.runs.words import content_words, node_name
 

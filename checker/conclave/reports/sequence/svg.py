@@ -7,10 +7,10 @@ from dataclasses import dataclass
 from conclave.reports.flow import Flow, flow_of
 from conclave.reports.markup import NOTHING, Markup, element, join
 from conclave.reports.resources import resource
-from conclave.reports.sequence_arrows import arrow_title
-from conclave.reports.sequence_frame import BOX_LETTER, BOX_LINE, GUTTER, Box, SequenceLayout, sign_of
-from conclave.reports.sequence_labels import Line, Point, cut
-from conclave.reports.sequence_lanes import (
+from conclave.reports.sequence.arrows import arrow_title
+from conclave.reports.sequence.frame import BOX_LETTER, BOX_LINE, GUTTER, Box, SequenceLayout, sign_of
+from conclave.reports.sequence.labels import Line, Point, cut
+from conclave.reports.sequence.lanes import (
     ENDING_LINE,
     STAR,
     across,
@@ -22,7 +22,7 @@ from conclave.reports.sequence_lanes import (
     loop,
     words,
 )
-from conclave.reports.sequence_layout import WIDE, layout_of
+from conclave.reports.sequence.layout import WIDE, layout_of
 from conclave.runs.arrows import Arrow, Fate
 from conclave.runs.trace import Trace
 from conclave.runs.words import node_name, step_words
@@ -80,11 +80,8 @@ def sequence_svg(trace: Trace, ending: str = "", is_light: bool = False) -> str:
     """
     drawing = draw(flow_of(trace), ending, bad=bool(ending) and not ending.startswith("✓"))
     width, height = drawing.width, _HEAD + drawing.height
-    style = Markup(
-        "".join(
-            map(resource, ("colors.css", "sequence.css") if is_light else ("colors.css", "dark.css", "sequence.css"))
-        )
-    )
+    colors = ("colors.css",) if is_light else ("colors.css", "dark.css")
+    style = Markup("".join(map(resource, (*colors, "sequence/sequence.css"))))
     return element(
         "svg",
         element("style", style),

@@ -10,7 +10,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass, field
 from itertools import pairwise
 
-from conclave.reports.small_graph import SmallGraph
+from conclave.reports.graphs.small_graph import SmallGraph
 
 Place = tuple[float, float]
 

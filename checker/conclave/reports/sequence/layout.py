@@ -8,8 +8,8 @@ from itertools import accumulate
 
 from conclave.reports.cuts import cuts_of, in_lines
 from conclave.reports.flow import Flow, without_idle
-from conclave.reports.sequence_arrows import doubled_at, ended_lines, towards
-from conclave.reports.sequence_frame import (
+from conclave.reports.sequence.arrows import doubled_at, ended_lines, towards
+from conclave.reports.sequence.frame import (
     BAND,
     BOX_LETTER,
     DOT,
@@ -22,8 +22,8 @@ from conclave.reports.sequence_frame import (
     box_text,
     row_height,
 )
-from conclave.reports.sequence_labels import LABEL_LINE, LETTER, Area, Ground, Label, Line, Point, cut
-from conclave.reports.sequence_places import Places, along, beside
+from conclave.reports.sequence.labels import LABEL_LINE, LETTER, Area, Ground, Label, Line, Point, cut
+from conclave.reports.sequence.places import Places, along, beside
 from conclave.runs.arrows import Arrow, Fate
 from conclave.runs.words import content_words, short_node_name
 

@@ -7,9 +7,9 @@ from itertools import combinations
 import pytest
 
 from conclave.reports.flow import flow_of
-from conclave.reports.sequence_arrows import arrow_title
-from conclave.reports.sequence_frame import ROW, SequenceLayout
-from conclave.reports.sequence_layout import NARROW, WIDE, layout_of
+from conclave.reports.sequence.arrows import arrow_title
+from conclave.reports.sequence.frame import ROW, SequenceLayout
+from conclave.reports.sequence.layout import NARROW, WIDE, layout_of
 from conclave.runs.arrows import Fate
 from tests.reports.examples import Hasty, Hostile, busy_run, run
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from conclave.reports.sequence_labels import LABEL_LINE, Area, Ground, Label, Point
+from conclave.reports.sequence.labels import LABEL_LINE, Area, Ground, Label, Point
 
 
 def test_labels_collide_where_they_overlap() -> None:

@@ -23,9 +23,9 @@ from conclave import (
     rule,
     when,
 )  # fmt: skip
-from conclave.reports.diagram_text import diagram_text
 from conclave.reports.flow import flow_of
-from conclave.reports.sequence_svg import sequence_svg
+from conclave.reports.sequence.svg import sequence_svg
+from conclave.reports.sequence.text import diagram_text
 from conclave.reports.text import trace_text
 from conclave.runs.words import content_words
 from tests.reports.examples import Hasty, Served, busy_run, run, two_leaders

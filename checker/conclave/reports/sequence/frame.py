@@ -11,7 +11,7 @@ from dataclasses import dataclass, field
 
 from conclave.reports.cuts import Cut
 from conclave.reports.flow import Flow
-from conclave.reports.sequence_labels import LETTER, Area, Label, Line, Point, cut
+from conclave.reports.sequence.labels import LETTER, Area, Label, Line, Point, cut
 from conclave.runs.trace import TraceStep
 from conclave.runs.words import content_words, printable
 

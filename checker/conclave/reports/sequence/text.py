@@ -15,7 +15,7 @@ from rich.cells import cell_len
 from conclave.language.types import Plain
 from conclave.reports.cuts import Cut, cuts_of, in_lines
 from conclave.reports.flow import Flow, flow_of, standings
-from conclave.reports.sequence_frame import box_text
+from conclave.reports.sequence.frame import box_text
 from conclave.reports.text import trace_text
 from conclave.runs.arrows import Arrow, Fate
 from conclave.runs.trace import Trace, TraceStep

@@ -7,8 +7,8 @@ from itertools import pairwise
 from hypothesis import given
 from hypothesis import strategies as st
 
-from conclave.reports.sequence_arrows import route
-from conclave.reports.sequence_labels import Area, Point
+from conclave.reports.sequence.arrows import route
+from conclave.reports.sequence.labels import Area, Point
 
 BOXES = [Area(100 * k, 44 * row, 100 * k + 70, 44 * row + 26) for k in range(4) for row in range(12)]
 

@@ -6,8 +6,8 @@ import textwrap
 
 from conclave.reports.flow import standings
 from conclave.reports.markup import Markup, element, join
-from conclave.reports.sequence_frame import BAND, FOOT, GUTTER, SequenceLayout
-from conclave.reports.sequence_labels import LABEL_LINE, LETTER, Label, Point, cut
+from conclave.reports.sequence.frame import BAND, FOOT, GUTTER, SequenceLayout
+from conclave.reports.sequence.labels import LABEL_LINE, LETTER, Label, Point, cut
 from conclave.runs.words import node_name, step_words
 
 STAR = "M0,-6 L1.8,-1.9 6,-1.9 2.6,0.9 3.8,5.2 0,2.6 -3.8,5.2 -2.6,0.9 -6,-1.9 -1.8,-1.9 Z"
