@@ -9,13 +9,12 @@ from conclave.language.formula import (
     EF,
     always,
     always_eventually,
-    atom,
     eventually,
     implies,
     leads_to,
     step,
 )
-from conclave.liveness.decide import Vacuity, check
+from conclave.liveness.decide import check
 from conclave.liveness.fairness import WEAK, Fairness
 from conclave.liveness.graph import Graph
 
@@ -30,8 +29,8 @@ STEPS = {"go": np.array([1, 0, 0], bool), "crash": np.array([0, 0, 1], bool)}
 FAIR = Fairness.of([0, 1, 2], [WEAK] * 3)
 
 
-def vacuous(claim, vacuity=Vacuity.ANTECEDENTS) -> str | None:
-    result = check(GRAPH, claim, ATOMS, STEPS, FAIR, vacuity)
+def vacuous(claim, finds_vacuity=True) -> str | None:
+    result = check(GRAPH, claim, ATOMS, STEPS, FAIR, finds_vacuity)
     assert result.holds
     return result.vacuous
 
@@ -58,12 +57,5 @@ def test_an_antecedent_that_comes_true_is_not() -> None:
     assert vacuous(AG(implies("start", EF("end")))) is None
 
 
-def test_an_occurrence_that_does_not_matter_is_reported_on_request() -> None:
-    claim = eventually(atom("end") | "lost")
-    assert vacuous(claim) is None
-    assert vacuous(claim, Vacuity.OCCURRENCES) == (
-        "eventually(end | lost) holds whatever lost is there: even eventually(end | false) holds"
-    )
-    assert vacuous(eventually("end"), Vacuity.OCCURRENCES) is None
-    assert vacuous(eventually(~atom("start") & "end"), Vacuity.OCCURRENCES) is None
-    assert vacuous(leads_to("lost", "start"), Vacuity.NONE) is None
+def test_the_search_for_it_can_be_left_out() -> None:
+    assert vacuous(leads_to("lost", "start"), finds_vacuity=False) is None

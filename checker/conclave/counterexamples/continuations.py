@@ -15,7 +15,7 @@ from conclave.language.model import Model, State
 from conclave.language.properties import Property, is_asked_beside
 from conclave.language.rules import RuleKind
 from conclave.language.steps import Step
-from conclave.liveness.decide import Vacuity, check
+from conclave.liveness.decide import check
 from conclave.liveness.fairness import Fairness
 from conclave.liveness.graph import Graph
 from conclave.runs.interpreter import Interpreter, StepOutcome
@@ -165,7 +165,7 @@ class Continuations:
             for name, atom in atoms_of(claim).items()
         }
         steps = {name: np.array([observer.is_named(one, name) for one in labels]) for name in steps_of(claim)}
-        return check(graph, claim, atoms, steps, Fairness.of(groups, observer.kinds), Vacuity.NONE).holds
+        return check(graph, claim, atoms, steps, Fairness.of(groups, observer.kinds), finds_vacuity=False).holds
 
 
 def _always_ends(after: Sequence[Sequence[int]]) -> bool:

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
-from enum import Enum
 from functools import cached_property
 
 import numpy as np
@@ -23,7 +22,7 @@ from conclave.liveness.product import product
 from conclave.liveness.runs import Stages, shortened, shortest_lasso
 from conclave.liveness.shapes import FormulaShape, conjuncts, shape_of
 from conclave.liveness.shortest_paths import PathTree, search
-from conclave.liveness.vacuity import empty_antecedent, needless_atom
+from conclave.liveness.vacuity import empty_antecedent
 from conclave.liveness.valuation import Valuation
 
 
@@ -42,25 +41,13 @@ class Result:
     vacuous: str | None = None
 
 
-class Vacuity(Enum):
-    """How hard to look for empty reasons where a formula holds.
-
-    ANTECEDENTS: is some antecedent of ``leads_to`` or ``implies`` never true? OCCURRENCES: does the formula
-    hold whatever some atom in it is? That takes one more check for each occurrence.
-    """
-
-    NONE = "none"
-    ANTECEDENTS = "antecedents"
-    OCCURRENCES = "occurrences"
-
-
 def check(
     graph: GraphArrays,
     claim: Claim,
     atoms: Mapping[str, BoolArray] | None = None,
     steps: Mapping[str, BoolArray] | None = None,
     fairness: Fairness | None = None,
-    vacuity: Vacuity = Vacuity.ANTECEDENTS,
+    finds_vacuity: bool = True,
     room: int | None = None,
     read: Callable[[Formula], Formula] = lambda claim: claim,
 ) -> Result:
@@ -85,10 +72,8 @@ def check(
         lasso = problem.counterexample(decided)
     holds = lasso is None and path is None
     vacuous = None
-    if holds and vacuity is not Vacuity.NONE:
+    if holds and finds_vacuity:
         vacuous = empty_antecedent(wanted, lambda part: problem.holds(read(part)))
-        if vacuous is None and vacuity is Vacuity.OCCURRENCES:
-            vacuous = needless_atom(wanted, lambda part: problem.holds(read(part)))
     return Result(holds, lasso, path, vacuous)
 
 

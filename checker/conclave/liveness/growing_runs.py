@@ -12,7 +12,7 @@ from dataclasses import replace
 import numpy as np
 
 from conclave.language.formula import Always, Eventually, Formula, StepAtom
-from conclave.liveness.decide import Result, Vacuity, check
+from conclave.liveness.decide import Result, check
 from conclave.liveness.fairness import Fairness
 from conclave.liveness.graph import Graph
 from conclave.liveness.lasso import Lasso
@@ -41,7 +41,9 @@ def check_growing(runs: RunGraph, resting: Resting, claim: Formula, valuation: V
             wanted |= Eventually(Always(~step))
         told = Graph(graph.offsets, graph.targets, graph.labels + np.uint32(labels) * grown, graph.initial)
         groups = np.tile(np.append(owed.group_of_label, np.int32(-1)), 1 << len(raising))
-        result = check(told, wanted, valuation.atoms, named, Fairness(groups, owed.kinds), Vacuity.NONE, runs.room)
+        result = check(
+            told, wanted, valuation.atoms, named, Fairness(groups, owed.kinds), finds_vacuity=False, room=runs.room
+        )
         if result.lasso is not None:
             return replace(result, lasso=_plain(result.lasso, labels))
     return None

@@ -1,9 +1,4 @@
-"""Does a formula hold for an empty reason?
-
-An implication says nothing if its antecedent is never true. More generally, an occurrence of an atom does not
-matter if the formula still holds with the value in its place that makes it strongest (O. Kupferman, M. Y.
-Vardi, *Vacuity detection in temporal model checking*, STTT 4, 2003).
-"""
+"""Does a formula hold vacuously? An implication does if its antecedent is never true."""
 
 from __future__ import annotations
 
@@ -11,18 +6,13 @@ from collections.abc import Callable, Iterator
 
 from conclave.language.formula import (
     AG,
-    FALSE,
-    TRUE,
     Always,
     And,
-    Atom,
     Branching,
     Constant,
     Formula,
     Implies,
     LeadsTo,
-    Not,
-    StepAtom,
     is_branching,
 )
 
@@ -62,23 +52,3 @@ def _antecedents(claim: Formula, anywhere: bool) -> Iterator[tuple[Formula, Form
         case Implies(left, right):
             yield claim, left, anywhere
             yield from _antecedents(right, anywhere)
-
-
-def needless_atom(claim: Formula, decide: Decide) -> str | None:
-    """Why a formula that holds says less than it seems: an atom in it does not matter; or None."""
-    for occurrence, stronger in _strengthened(claim, True):
-        if decide(stronger):
-            return f"{claim} holds whatever {occurrence} is there: even {stronger} holds"
-    return None
-
-
-def _strengthened(claim: Formula, positive: bool) -> Iterator[tuple[Formula, Formula]]:
-    """Each occurrence of an atom, and the formula with the strongest value in its place."""
-    if isinstance(claim, (Atom, StepAtom)):
-        yield claim, FALSE if positive else TRUE
-        return
-    parts = claim.parts
-    for k, part in enumerate(parts):
-        flips = isinstance(claim, Not) or (isinstance(claim, (Implies, LeadsTo)) and k == 0)
-        for occurrence, replaced in _strengthened(part, positive != flips):
-            yield occurrence, claim.rebuild(*parts[:k], replaced, *parts[k + 1 :])
