@@ -12,7 +12,7 @@ import pytest
 from conclave.checking.engine import ask
 from conclave.checking.suites import cross_check as module
 from conclave.checking.suites.compare import compare, compare_opinions
-from conclave.checking.suites.cross_check import contradictions, opinions_on
+from conclave.checking.suites.cross_check import DEFINITE, contradictions, opinions_on
 from conclave.checking.suites.suite import Configuration, find_suite, read_suite
 from conclave.language.election import Election
 from conclave.language.model import Model
@@ -57,7 +57,12 @@ EVERY = [
 
 @pytest.mark.parametrize("mutant", some(EVERY, 14), ids=lambda mutant: mutant.__name__)
 def test_mutants(mutant: type[Election]) -> None:
-    cross_checked(mutant(n=2), 0.6)
+    run, opinions = cross_checked(mutant(n=2), 0.6)
+    if not any(one.outcome in DEFINITE for one in opinions):  # engines that are out of time contradict nobody
+        run = ask(Request(mutant(n=2), "model", ["uniqueness"], MEMORY))
+        opinions, _ = opinions_on(run, ("bmc",), 120.0, MEMORY)
+    assert any(one.outcome in DEFINITE for one in opinions)
+    assert not [*contradictions(run, opinions)]
 
 
 def test_each_engine_is_asked_and_decides_something() -> None:

@@ -159,9 +159,9 @@ def test_a_search_may_stop_when_all_is_decided() -> None:
 def test_advance_returns_in_time_and_may_be_called_again() -> None:
     machine = chang_roberts([[3 * i % 10 + 1 for i in range(10)]])
     search = MemorySearch(*machine.arguments(), 0, 0, 0, memory_limit=MEMORY)
-    calls = 0
+    expanded = []
     while search.advance(0.0005) is Status.RUNNING:
-        calls += 1
-        assert search.frontier == search.states - search.frontier or search.frontier >= 0
-    assert calls > 1
-    assert (search.states, search.transitions) == (32935, 215015)
+        assert 0 <= search.frontier <= search.states
+        expanded.append(search.states - search.frontier)
+    assert expanded == sorted(expanded) and any(0 < count < 32935 for count in expanded)
+    assert (search.states, search.transitions, search.frontier) == (32935, 215015, 0)
