@@ -2,13 +2,35 @@
 
 from __future__ import annotations
 
-from typing import ClassVar
+from collections.abc import Mapping
+from typing import Any, ClassVar, NoReturn
 
+from conclave.language.additions import added
 from conclave.language.domains import Bool, Fifo, Map, Optional, Range, Var
 from conclave.language.election import AllBut, Election, all_but
+from conclave.language.expressions import Expression
+from conclave.language.names_read import names_reached
+from conclave.language.own_code import is_authors
 from conclave.language.params import UNLIMITED, Param
 from conclave.language.rules import fault, rule, when
+from conclave.language.sizes import SIZES, Overflow, Size, size_of
 from conclave.language.timers import Timer
+from conclave.language.types import Type
+
+FILES = Size("files for each client")
+"""How much room there is for files. It is one for each client, until a run needs more."""
+
+_EACH: Any = Expression(lambda known: known.get(SIZES, {}).get(FILES.name, 1), "files for each client")
+
+
+class _Files(Fifo[int]):
+    """The queue of files, whose size is open in a model that may create them otherwise than a shipped one."""
+
+    def resolve(self, known: Mapping[str, Any], model: Any) -> Type:
+        cls = type(model)
+        if any(map(is_authors, cls.__mro__)) and "create" in names_reached(cls, cls.rule_names):
+            size_of(model, FILES.name, 1)
+        return super().resolve(known, model)
 
 
 class Coordination(Election):
@@ -18,6 +40,8 @@ class Coordination(Election):
 
     * ``create(i)`` creates the client's file, which the service numbers and deletes when the session ends.
       ``position(i)`` is its place among all files in the order of their numbers, or None; ``delete(i)`` deletes it.
+      A client that calls ``create`` again has several files, and these two are about its oldest. ``positions(i)`` are
+      the places of all of them, ``newest(i)`` is that of the last one, and ``delete_at(place)`` deletes any file.
     * ``note(i, place)`` remembers the file at a place, and ``watch(i)`` asks to be told when it is deleted: False if it
       is gone already. ``on_event(i)`` is called once.
     * ``read(i)`` gives the holder in the record, ``compare_and_set(i, holder)`` writes another one unless the record
@@ -38,9 +62,10 @@ class Coordination(Election):
     cuts = Param(0, "times in a run that a client loses its connection", least=0, unlimited=True)
 
     Session = Range(Election.n)
-    Place = Range(Election.n)
+    Place = Range(Election.n * _EACH)
+    __Each__ = Range(_EACH)
 
-    files = Fifo(Election.Node, capacity=Election.n)  # whose they are, in the order of their numbers
+    files: Fifo[int] = _Files(Election.Node, capacity=Election.n * _EACH)  # whose they are, the oldest first
     noted = Map(Election.Node, Optional(Place))  # the file that a client remembers; None if it is gone
     watches = Map(Election.Node, Bool)
     has_event = Map(Election.Node, Bool)  # in transit to the client
@@ -55,6 +80,11 @@ class Coordination(Election):
     session_left = Timer(Session, most=session_timeout)  # on the clock of the service
     patience = Timer(Election.Node, most=session_timeout)  # on that of the client
 
+    @property
+    def __more_room__(self) -> NoReturn:
+        """As the message of an assertion: engines see a step that fails, and its replay asks for more room."""
+        raise Overflow("a client has more files than there is room for", FILES, len(self.__Each__) + 1)
+
     # What a client calls.
 
     def can_call(self, i: int) -> bool:
@@ -62,30 +92,54 @@ class Coordination(Election):
         return self.is_connected[i]
 
     def create(self, i: int) -> None:
-        """Create the client's file."""
+        """Create a file of the client."""
+        assert len(self.files) in self.Place, self.__more_room__
         self.files.append(i)
 
     def position(self, i: int) -> int | None:
-        """The place of the client's file, or None."""
+        """The place of the client's oldest file, or None."""
         for place in self.Place:
             if place < len(self.files) and self.files[place] == i:
                 return place
         return None
 
     def delete(self, i: int) -> None:
-        """Delete the client's file, if it has one. Clients that watch it are told."""
+        """Delete the client's oldest file, if it has one. Clients that watch it are told."""
         place = self.position(i)
         if place is not None:
-            del self.files[place]
-            for j in self.Node:
-                noted = self.noted[j]
-                if noted is not None:
-                    if noted == place:
-                        self.has_event[j] = self.has_event[j] or self.watches[j]
-                        self.watches[j] = False
-                        self.noted[j] = None
-                    elif noted > place:
-                        self.noted[j] = noted - 1
+            self.__delete_at__(place)
+
+    __has_positions__ = added("positions")
+    __has_newest__ = added("newest")
+    __has_delete_at__ = added("delete_at")
+
+    def positions(self, i: int) -> set[int]:
+        """The places of all files of the client."""
+        return {place for place in self.Place if place < len(self.files) and self.files[place] == i}
+
+    def newest(self, i: int) -> int | None:
+        """The place of the file that the client has created last of those that exist, or None."""
+        found = None
+        for place in self.Place:
+            if place < len(self.files) and self.files[place] == i:
+                found = place
+        return found
+
+    def delete_at(self, place: int) -> None:
+        """Delete the file at a place. Clients that watch it are told."""
+        self.__delete_at__(place)
+
+    def __delete_at__(self, place: int) -> None:
+        del self.files[place]
+        for j in self.Node:
+            noted = self.noted[j]
+            if noted is not None:
+                if noted == place:
+                    self.has_event[j] = self.has_event[j] or self.watches[j]
+                    self.watches[j] = False
+                    self.noted[j] = None
+                elif noted > place:
+                    self.noted[j] = noted - 1
 
     def note(self, i: int, place: int) -> None:
         """Remember the name of a file."""
@@ -163,6 +217,10 @@ class Coordination(Election):
         """The service deletes what belongs to a session."""
         self.has_session[i] = False
         self.delete(i)
+        if 1 in self.__Each__:  # there is room for more than one
+            for _ in range(1, len(self.__Each__)):
+                self.delete(i)
+        assert self.position(i) is None, self.__more_room__
         if self.holder == i:
             self.write(None)
             self.delay = self.lock_delay

@@ -14,10 +14,12 @@ from conclave.checking.ending_verdicts import EndingVerdicts
 from conclave.checking.engine import Engine
 from conclave.checking.engines.symbolic import CERTIFICATE
 from conclave.checking.small_instances import violated_when_small
+from conclave.language.coordination import FILES
 from conclave.language.formula import Formula, is_branching
 from conclave.language.lemmas import check_what_lemmas_prove
 from conclave.language.model import Model
 from conclave.language.properties import Property, Scope, TemporalProperty
+from conclave.language.sizes import open_sizes
 from conclave.runs.choose import state_properties, temporal_properties
 from conclave.runs.environment import scope_in_words
 from conclave.runs.request import Request
@@ -108,9 +110,9 @@ def obstacle(model: Model) -> str | None:
 
 def scope_of(model: Model) -> str:
     """How far a proof goes: "all interleavings, every n, at most 1 crash, runs without a model error"."""
-    return (
-        scope_in_words(model).replace(f"n={model.parameters.get('n')}", "every n", 1) + ", runs without a model error"
-    )
+    scope = scope_in_words(model).replace(f"n={model.parameters.get('n')}", "every n", 1)
+    files = " in which no client has a second file" if FILES in open_sizes(model) else ""
+    return f"{scope}, runs without a model error{files}"
 
 
 def _confirmed(request: Request, verdicts: list[Verdict]) -> list[Verdict]:
