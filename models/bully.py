@@ -28,7 +28,7 @@ from __future__ import annotations
 
 from enum import Enum
 
-from conclave import UNLIMITED, Election, Map, Network, Optional, Param, lemma, measure, receive, rule, when
+from conclave import UNLIMITED, Election, Map, Network, Optional, Param, lemma, measure, receive, rule, when, within
 from conclave.errors import UsageError
 
 ENDS = ("termination", "agreement", "no stuck state")
@@ -62,6 +62,11 @@ class Kind(Enum):
     ELECTION = 0
     ANSWER = 1
     COORDINATOR = 2
+
+
+def piles_up(m: Election) -> bool:
+    """Whether links may fail so that there are elections without end."""
+    return m.partitions == UNLIMITED or m.broken_links != 0 or (m.__has_cut_links__ and m.cut_links != 0)
 
 
 class Bully(Election):
@@ -184,9 +189,14 @@ class Bully(Election):
                 self.tell(i, j, Kind.COORDINATOR)
 
     def tell(self, i: int, j: int, kind: Kind) -> None:
-        """Send a message. Where faults have no bound, messages pile up: there, wait until the link has room."""
+        """Send a message. Where faults have no bound, messages pile up: there, wait until the link has room.
+
+        A node that is heard but does not hear holds elections without end: there, the model stops at a full link.
+        """
         if any(bound == UNLIMITED for bound in self.faults()):
             when(self.net.count(i, j) < self.room())
+        elif piles_up(self) and self.alive[j] and self.reaches(i, j):
+            within(self.net.count(i, j) < self.room())
         self.net.send(i, j, kind)
 
     def is_gone(self, i: int, j: int) -> bool:

@@ -26,7 +26,7 @@ from __future__ import annotations
 
 from enum import Enum
 
-from conclave import Election, Map, Network, Param, Range, lemma, measure, receive, rule, when
+from conclave import UNLIMITED, Election, Map, Network, Param, Range, lemma, measure, receive, rule, when, within
 from conclave.models.identities import Identities
 
 ENDS = ("termination", "agreement", "no stuck state")
@@ -39,6 +39,12 @@ class Status(Enum):
     NONPARTICIPANT = 0
     PARTICIPANT = 1
     LEADER = 2
+
+
+def need_room(m: ChangRoberts, i: int) -> None:
+    """Endless restarts or duplicates fill any link: then the model stops where the link from ``i`` is full."""
+    if m.restarts == UNLIMITED or m.duplicates == UNLIMITED:
+        within(m.net.count(i, (i + 1) % m.n) < m.n + max(m.restarts, 0) + max(m.duplicates, 0))
 
 
 class ChangRoberts(Identities, Election):
@@ -81,6 +87,7 @@ class ChangRoberts(Identities, Election):
     def take_part(self, i: int, candidate: int) -> None:
         """Pass a candidate on, perhaps oneself."""
         self.status[i] = Status.PARTICIPANT
+        need_room(self, i)
         self.net.send(i, (i + 1) % self.n, candidate)
 
     def win(self, i: int) -> None:
@@ -88,12 +95,14 @@ class ChangRoberts(Identities, Election):
         self.status[i] = Status.LEADER
         if self.announcement:
             self.leader[i] = self.identity[i]
+            need_room(self, i)
             self.net.send(i, (i + 1) % self.n, -self.identity[i])
 
     def hear_of(self, i: int, elected: int) -> None:
         """An announcement arrives; it ends where it began."""
         if elected != self.identity[i]:
             self.leader[i] = elected
+            need_room(self, i)
             self.net.send(i, (i + 1) % self.n, -elected)
 
     def forget(self, i: int) -> None:

@@ -33,7 +33,21 @@ from __future__ import annotations
 
 from enum import Enum
 
-from conclave import Election, Map, Network, Param, Range, Record, Uniform, lemma, receive, rule, when
+from conclave import (
+    UNLIMITED,
+    Election,
+    Map,
+    Network,
+    Param,
+    Range,
+    Record,
+    Uniform,
+    lemma,
+    receive,
+    rule,
+    when,
+    within,
+)
 
 
 class Status(Enum):
@@ -43,6 +57,12 @@ class Status(Enum):
     ACTIVE = 1
     PASSIVE = 2
     LEADER = 3
+
+
+def need_room(m: ItaiRodeh, i: int) -> None:
+    """Endless restarts or duplicates fill any link: then the model stops where the link from ``i`` is full."""
+    if m.restarts == UNLIMITED or m.duplicates == UNLIMITED:
+        within(m.net.count(i, (i + 1) % m.n) < m.n + max(m.restarts, 0) + max(m.duplicates, 0))
 
 
 class ItaiRodeh(Election):
@@ -103,6 +123,7 @@ class ItaiRodeh(Election):
 
     def send_on(self, i: int, number: int, hops: int, unique: bool) -> None:
         """To the successor; it is the only one that a node knows."""
+        need_room(self, i)
         self.net.send(i, (i + 1) % self.n, self.Token(number=number, hops=hops, unique=unique))
 
     def forget(self, i: int) -> None:

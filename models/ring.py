@@ -33,6 +33,7 @@ from enum import Enum
 
 from conclave import UNLIMITED, Election, Map, Network, Optional, Param, Range, Record, Set, lemma, receive, rule, when
 from conclave.errors import UsageError
+from conclave.language.partitions import Topology
 
 
 class Beginning(Enum):
@@ -114,6 +115,7 @@ class Ring(Election):
         down to all others, so that they hold another one, once for each crash. A cut does both, for every node.
         """
         cuts = sum(max(bound, 0) for bound in (self.partitions, self.broken_links))
+        cuts += (max(self.cut_links, 0) if self.__has_cut_links__ else 0) + int(self.links == Topology.ANY)
         faults = sum(max(bound, 0) for bound in (self.restarts, self.wrong_suspicions, self.duplicates))
         elections = self.n * (1 + cuts) + faults
         return elections * (1 + ((max(self.crashes, 0) + cuts) * (self.n - 1) if self.has_bound() else 0))

@@ -428,4 +428,11 @@ def test_what_bounded_search_says_up_to_the_horizon() -> None:
             return eventually(self.is_over)
 
     found = ask(Request(Bidding(), "model", ("ends",), MEMORY), "bmc").verdict("ends")
+    assert found.outcome is Outcome.UNKNOWN and "horizon" in found.reason
+
+    class Over(Bidding):
+        def is_over(self) -> bool:
+            return self.bid == 2
+
+    found = ask(Request(Over(), "model", ("ends",), MEMORY), "bmc").verdict("ends")
     assert found.outcome is Outcome.HOLDS and found.horizon == "bid < 2"

@@ -76,11 +76,12 @@ def test_a_gained_name_of_the_environment_is_free(base, name):
         assert found[1] == scope.replace(name, NEUTRAL), role
 
 
-def test_a_gained_name_of_a_shipped_model_is_free():
+@pytest.mark.parametrize("is_thorough", [False, pytest.param(True, marks=pytest.mark.full)])
+def test_a_gained_name_of_a_shipped_model_is_free(is_thorough):
     for base, name in OF_SHIPPED:
         is_for_proofs = name not in names_reached(base, [*base.rule_names, *base.invariant_names, *FIRST["Election"]])
-        for role, body in ROLES.items() if not is_for_proofs else [(one, ROLES[one]) for one in ("scalar", "rule")]:
-            cls = derive(base, body, name)
+        for role in ROLES if is_thorough and not is_for_proofs else ("scalar", "rule")[: 1 + is_thorough]:
+            cls = derive(base, ROLES[role], name)
             if is_for_proofs:  # nothing that is left of the proofs speaks of the name
                 assert name not in names_reached(
                     base, [*cls.lemma_names, *cls.__conclave_marked__["__conclave_measure__"]]
@@ -89,7 +90,7 @@ def test_a_gained_name_of_a_shipped_model_is_free():
             else:
                 model = bound(cls)
                 assert meaning(model, name, 3) == neutral(base, role, 3)[0], (base, name, role)
-                compiled_size(model)
+                assert not is_thorough or compiled_size(model)
 
 
 # Models that were written with an addition in mind.

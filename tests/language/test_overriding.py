@@ -150,3 +150,10 @@ def test_variants_of_algorithms_and_shipped_models_get_no_warning():
 def test_the_scope_names_the_steps_that_are_there(body, words):
     model = derive(Election, body, "restart")(n=2, crashes=1, restarts=1)
     assert scope_in_words(model) == f"all interleavings, n=2, {words}"
+
+
+@pytest.mark.parametrize("most", [1, conclave.UNLIMITED])
+def test_the_scope_names_each_fault_of_a_shipped_model(most):
+    for name in ("crashes", "restarts", "partitions", "broken_links", "cut_links", "losses", "duplicates"):
+        scope = scope_in_words(Bully(**{name: most}))
+        assert ("at most 1" if most == 1 else "any number of") in scope and f"{name}=" not in scope

@@ -44,7 +44,7 @@ def test_a_run_that_refutes_two_properties_is_drawn_once() -> None:
     both = type(row.run)(row.run.model, "hasty", {}, (double, again))
     page = unpacked(suite_report([type(row)("hasty", "no faults", "n=3", {}, both)]))
     assert page.count('class="player"') == 1
-    assert "The run is the same that refutes" in page
+    assert "The run is the same as for" in page
 
 
 def test_the_matrix_reads_without_colors(chromium: Browser, tmp_path: Path) -> None:
@@ -58,7 +58,7 @@ def test_the_matrix_reads_without_colors(chromium: Browser, tmp_path: Path) -> N
     assert rows[2] == ["no faults\nn=3", "✓ holds", "✗ violated\nin 4 steps", "? unknown", "–"]
     assert "≠ uniqueness: expected holds, found violated" in rows[3][2]
     assert "≠ states: expected 150, found 151" in rows[3][0]
-    assert rows[4][2] == "✓ holds\nfor an empty reason"
+    assert rows[4][2] == "✓ holds, but vacuously"
     assert "a while loop" in rows[6][1]
 
 

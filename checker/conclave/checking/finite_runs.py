@@ -14,12 +14,17 @@ from conclave.language.endings import ending
 from conclave.language.formula import Atom, Formula
 from conclave.language.negation_normal_form import YES, All, Literal, Normal, Some, normal
 from conclave.language.rules import Fairness, RuleKind
+from conclave.runs.horizon import HORIZONS
 
 
 class Resting:
-    """The property that a formula holds of every run that ends in a state, if runs may end there."""
+    """The property that a formula holds of every run that ends in a state, if runs may end there.
 
-    def __init__(self, system: TransitionSystem, claim: Formula) -> None:
+    ends_at_horizon: whether a run also ends where all that it owes is a step beyond the horizon.
+    """
+
+    def __init__(self, system: TransitionSystem, claim: Formula, ends_at_horizon: bool = False) -> None:
+        self._ignored = HORIZONS if ends_at_horizon else ()
         self._system = system
         self._claim = normal(claim)
         self._terms = Terms()
@@ -29,7 +34,8 @@ class Resting:
     def predicate(self) -> Predicate:
         """True where no run may end, or where the formula follows from how it ends. It may be false in vain."""
         terms, system = self._terms, self._system
-        owed = [i.guard for i in system.instances if _is_owed(system, i.rule)]
+        steps = [i for i in system.instances if system.rules[i.rule] not in self._ignored]
+        owed = [i.guard for i in steps if _is_owed(system, i.rule)]
         value = terms.or_(*owed, self._value(ending(self._claim)))
         checks = tuple(check for one in self._predicates.values() for check in one.checks)
         return Predicate("ends well", value, checks, terms.or_(*(one.fault for one in self._predicates.values())))

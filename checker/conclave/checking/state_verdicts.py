@@ -6,6 +6,7 @@ from collections.abc import Container, Sequence
 
 from conclave.checking.advice import advice
 from conclave.checking.engine import EXPLORER
+from conclave.checking.reading_notes import reading_notes
 from conclave.checking.unknown_verdicts import STOPPED_AT_ERROR
 from conclave.compiler.system import TransitionSystem
 from conclave.language.parameter_words import shown_parameters
@@ -48,10 +49,11 @@ def run_of(exploration: Exploration) -> Run:
         search.on_disk,
         long.resumed if long is not None else None,
         search.representatives,
+        len(exploration.native.initial),
     )
     never = [rule.name for rule in rules if exploration.is_complete and rule.enabled == 0]
     notes = [f"rules that were never enabled, and so not checked: {', '.join(never)}"] if never else []
-    notes += advice(exploration, rules)
+    notes += [*advice(exploration, rules), *reading_notes(exploration.model)]
     left_out = left_out_of(exploration.properties, exploration.system)
     model, name = exploration.model, exploration.request.name
     verdicts = tuple(_verdicts(exploration, left_out))

@@ -22,6 +22,7 @@ def run_as_dict(run: Run) -> dict[str, Any]:
     if figures is not None:
         result |= {
             "states": figures.states,
+            "initial_states": figures.initial,
             "transitions": figures.transitions,
             "depth": figures.depth,
             "terminal": figures.terminal,

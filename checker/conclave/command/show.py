@@ -151,12 +151,13 @@ def _sizes(run: Run, everything: bool) -> str:
     """How far the verdicts go, and in a line how much was explored."""
     lines = [filled(run.verdicts[0].scope)] if run.verdicts else []
     figures = run.figures
+    starts = f"{grouped(figures.initial)} initial states, " if figures is not None and figures.initial > 1 else ""
     if figures is not None and everything:
-        lines += [filled(figures_in_words(figures)), *filter(None, [_rules(run)])]
+        lines += [filled(starts + figures_in_words(figures)), *filter(None, [_rules(run)])]
     elif figures is not None:
         ends = f"{grouped(figures.terminal)} terminal state{'' if figures.terminal == 1 else 's'}"
         lines.append(
-            f"{grouped(figures.transitions)} transitions, depth {figures.depth}, {ends}, {figures.total:.1f} s"
+            f"{starts}{grouped(figures.transitions)} transitions, depth {figures.depth}, {ends}, {figures.total:.1f} s"
         )
     return "\n".join(lines)
 

@@ -105,8 +105,9 @@ def withdraw(cls: type) -> None:
 def _is_asked(cls: type, addition: Addition, taken: Mapping[str, type]) -> bool:
     """Whether a model that defines names of an addition was written with the addition in mind."""
     heirs = addition.heirs(cls)
-    uses = [use for function in functions_of(heirs) for use in uses_in(function) if use.name in addition.names]
-    values = [value for heir in heirs for value in vars(heir).values()]
+    authors = list(filter(is_authors, heirs))  # a shipped model guards its uses, as the base class does
+    uses = [use for function in functions_of(authors) for use in uses_in(function) if use.name in addition.names]
+    values = [value for heir in authors for value in vars(heir).values()]
     declared = {name for value in values if isinstance(value, Domain) for name in names_declared_with(value)}
     used = {use.name for use in uses if use.of_self} | (declared & set(addition.names))
     once = {name for name in addition.names if sum(name in vars(heir) for heir in heirs) < 2}

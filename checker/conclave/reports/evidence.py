@@ -20,17 +20,20 @@ _LONG = 16
 """Runs with more steps are folded when the page opens, if some steps have no part in what they show."""
 
 
-def mark(outcome: Outcome, href: str | None = None, expected: bool = False, title: str | None = None) -> Markup:
+def mark(of: Verdict | Outcome, href: str | None = None, expected: bool = False, title: str | None = None) -> Markup:
     """The outcome as a small badge, a link where there is evidence. What is expected is no alarm, whatever it is."""
-    style = f"mark {outcome.value.replace(' ', '-')}{' expected' if expected else ''}"
-    return element("a" if href else "span", outcome.marked, class_=style, href=href, title=title)
+    outcome, is_vacuous = (of.outcome, bool(of.vacuous)) if isinstance(of, Verdict) else (of, False)
+    style = f"mark {outcome.value.replace(' ', '-')}{' expected' * expected}{' vacuous' * is_vacuous}"
+    words = outcome.marked + ", but vacuously" * is_vacuous
+    return element("a" if href else "span", words, class_=style, href=href, title=title)
 
 
 def chip(verdict: Verdict, identity: str) -> Markup:
     """A property with the sign of its outcome, which leads to the evidence."""
-    style = f"mark {verdict.outcome.value.replace(' ', '-')}"
-    words = f"{verdict.outcome.sign} {verdict.property}"
-    return element("a", words, class_=style, href=f"#{identity}", title=verdict.outcome.value, data_evidence=identity)
+    style = f"mark {verdict.outcome.value.replace(' ', '-')}{' vacuous' if verdict.vacuous else ''}"
+    words = f"{verdict.outcome.sign} {verdict.property}{' (vacuously)' if verdict.vacuous else ''}"
+    title = verdict.outcome.value + (f", but vacuously: {verdict.vacuous}" if verdict.vacuous else "")
+    return element("a", words, class_=style, href=f"#{identity}", title=title, data_evidence=identity)
 
 
 def evidence_section(
@@ -50,7 +53,7 @@ def evidence_section(
     """
     return element(
         "section",
-        element("h2", heading or verdict.property, " ", mark(verdict.outcome, expected=expected)),
+        element("h2", heading or verdict.property, " ", mark(verdict, expected=expected)),
         evidence_body(verdict, identity, explorer) if bundle is None else "",
         class_="evidence",
         id=identity,
@@ -84,7 +87,7 @@ def evidence_body(
             element("p", element("strong", "Why: "), verdict.why, class_="why") if verdict.why else "",
             extra,
             position if verdict.trace is None else "",
-            paragraph(f"It says nothing: {verdict.vacuous}" if verdict.vacuous else ""),
+            paragraph(f"It holds vacuously: {verdict.vacuous}" if verdict.vacuous else ""),
             paragraph(f"Certificate: {verdict.certificate}" if verdict.certificate else ""),
             shown,
             paragraph(f"Checked: {verdict.scope} ({verdict.engine})" if verdict.scope else "", "muted"),

@@ -37,7 +37,7 @@ def run_html(run: Run) -> str:
     for verdict in run.verdicts:
         rows.setdefault((verdict.outcome.value, verdict.reason or verdict.vacuous or verdict.scope), []).append(verdict)
     table = [
-        element("tr", element("td", mark(alike[0].outcome)), element("th", _listed(alike)), element("td", words))
+        element("tr", element("td", mark(alike[0])), element("th", _listed(alike)), element("td", words))
         for (_, words), alike in rows.items()
     ]
     diagrams = [
@@ -63,14 +63,12 @@ def _verdict(verdict: Verdict) -> Markup:
     trace = verdict.trace
     return join(
         [
-            element(
-                "p", mark(verdict.outcome), " ", element("strong", verdict.property), " ", verdict.doc.replace("``", "")
-            ),
+            element("p", mark(verdict), " ", element("strong", verdict.property), " ", verdict.doc.replace("``", "")),
             paragraph(verdict.reason),
             paragraph(f"Why: {verdict.why}" if verdict.why else ""),
             NOTHING if trace is None else _image(sequence_svg(trace, ending(verdict), is_light=True)),
             NOTHING if trace is None else paragraph(trace.remark),
-            paragraph(f"It says nothing: {verdict.vacuous}" if verdict.vacuous else ""),
+            paragraph(f"It holds vacuously: {verdict.vacuous}" if verdict.vacuous else ""),
             paragraph(f"Checked: {verdict.scope} ({verdict.engine})"),
         ]
     )

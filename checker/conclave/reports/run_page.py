@@ -78,10 +78,10 @@ def _verdict_table(run: Run, identities: list[str]) -> Markup:
 def _verdict_row(verdict: Verdict, identity: str) -> Markup:
     words = verdict.reason or doc_words(verdict.doc)
     if verdict.vacuous:
-        words = f"{words} (but says nothing: {verdict.vacuous})"
+        words = f"{words} (vacuously: {verdict.vacuous})"
     return element(
         "tr",
-        element("td", mark(verdict.outcome, href=f"#{identity}")),
+        element("td", mark(verdict, href=f"#{identity}")),
         element("th", element("a", verdict.property, href=f"#{identity}"), scope="row"),
         element("td", words),
         data_evidence=identity,
@@ -132,6 +132,7 @@ def _figures(figures: Figures | None) -> Markup:
     if figures is None:
         return NOTHING
     parts = [
+        f"{grouped(figures.initial)} initial states" if figures.initial > 1 else "",
         f"depth {grouped(figures.depth)}",
         f"{plural(figures.terminal, 'state')} without any step",
         f"{grouped(figures.quiescent)} quiescent",

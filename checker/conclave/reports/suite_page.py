@@ -78,10 +78,9 @@ def _cell(row: SuiteRow, verdict: Verdict, identity: str) -> Markup:
     differences = row.differences_of(verdict.property)
     steps = element("div", _length(verdict), class_="muted small") if verdict.trace is not None else ""
     told = join(element("div", f"≠ {words}", class_="difference") for words in differences)
-    hint = row.because.get(verdict.property) or verdict.reason or verdict.scope
-    badge = mark(verdict.outcome, href=f"#{identity}", expected=not differences, title=hint)
-    vacuous = element("div", "for an empty reason", class_="muted small") if verdict.vacuous else ""
-    return element("td", badge, steps, vacuous, told, data_evidence=identity)
+    hint = row.because.get(verdict.property) or verdict.reason or verdict.vacuous or verdict.scope
+    badge = mark(verdict, href=f"#{identity}", expected=not differences, title=hint)
+    return element("td", badge, steps, told, data_evidence=identity)
 
 
 def _length(verdict: Verdict) -> str:

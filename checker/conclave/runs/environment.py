@@ -55,7 +55,7 @@ def faults_in_words(model: Model) -> str:
 
 def _faults_of(model: Model) -> list[str]:
     """The parameters in ``_FAULTS`` that mean what they are called: a step for that fault is there, and heeds them."""
-    cls, rules = type(model), {rule.name: rule for rule in model.rules}
+    cls, rules = type(model), {rule.name: rule for rule in model.rules if rule.function is not None}
     lost = {one.name: one for one in lost_steps(cls)}
     found = []
     for name in filter(model.parameters.__contains__, _FAULTS):

@@ -188,6 +188,8 @@ class Figures:
     """The states that were known from a checkpoint, if the search went on from one."""
     representatives: int | None = None
     """The states that were looked at, if each stood for all that differ from it in the names of nodes alone."""
+    initial: int = 1
+    """The initial states."""
 
 
 @dataclass(frozen=True)

@@ -178,7 +178,7 @@ class SideBySide:
         for one in filter(partial(_is_missed, run), said):
             raise ConclaveError(f"{EXPLORER} and {one.engine} contradict each other about {one.property}")
         deep = {one.property: one for one in sorted(said, key=lambda one: -len(one.trace or ()))}
-        decided = [one.property for one in run.verdicts if one.outcome is Outcome.UNKNOWN and one.property in deep]
+        decided = [one.property for one in run.verdicts if not one.is_final and one.property in deep]
         is_ended = self._explored.deadline.seconds != self._request.deadline.seconds
         if not decided and self._why_ended == ENDED:
             return run
@@ -191,7 +191,7 @@ class SideBySide:
             deep[one.property]
             if one.property in decided
             else replace(one, reason=why)
-            if one.outcome is Outcome.UNKNOWN and is_ended
+            if not one.is_final and is_ended
             else one
             for one in run.verdicts
         )

@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING, Any, ClassVar
 
 from conclave.base.deadline import GaveUp, until
 from conclave.base.errors import UsageError
-from conclave.checking.engine import Engine
+from conclave.checking.engine import EXPLORER, Engine
 from conclave.checking.state_verdicts import left_out_of
 from conclave.checking.unknown_verdicts import not_compiled
 from conclave.compiler.feasible import feasible
@@ -286,6 +286,9 @@ def lasso_verdict(
             verdict = violated(verdict, replay(model, found.initial, found.steps, found.loop_start), one, claim)
         return replace(verdict, depth=found.depth, seconds=time.perf_counter() - started), found
 
+    if by_ends is not None and by_ends.outcome is Outcome.HOLDS and cut and not _owes_nothing_there(asked, claim, half):
+        reason = f"runs may get to the horizon without what is owed; use --engine {EXPLORER}"
+        return verdict_of(replace(by_ends, outcome=Outcome.UNKNOWN, reason=reason))
     if by_ends is not None and (by_ends.outcome in (Outcome.HOLDS, Outcome.VIOLATED) or by_ends.interrupted):
         with suppress(ReplayError):  # what follows from the end of a run may have come before
             return verdict_of(by_ends)
@@ -299,6 +302,15 @@ def lasso_verdict(
         found = engines.find_lasso(within, partial(is_named, model), replace(effort, seconds=half.seconds))
     judge = replace(judge, horizon=" and ".join(engines.system.horizon))
     return verdict_of(found)
+
+
+def _owes_nothing_there(asked: Asked, claim: Formula, effort: Effort) -> bool:
+    """Whether a formula holds also of the runs that the horizon cuts off, if they stay as they are there."""
+    from conclave.checking.finite_runs import Resting
+    from conclave.liveness.obligations import obligations
+
+    ends_well = Resting(asked.engines.system, claim, ends_at_horizon=True).predicate
+    return not obligations(claim) or asked.engines.decide_by_ends(ends_well, effort).outcome is Outcome.HOLDS
 
 
 def _certified(

@@ -217,16 +217,18 @@ async function check(seconds) {
   place.replaceChildren(make("span", "muted", "checking all properties …"));
   const found = await askModel("check", { seconds });
   place.replaceChildren(...(found.verdicts || []).map(chip));
+  place.append(...(found.warnings || []).map((words) => make("p", "warning", words)));
   if (found.problem) complain(found.problem);
   if (found.problem || found.more) place.append(tool("Check further", () => check(60)));
 }
 const SIGNS = { holds: "✓", violated: "✗", unknown: "?", "model error": "!" };
 function chip(one) {
-  const made = tool(`${SIGNS[one.outcome]} ${one.property}`, async () => {
+  const isVacuous = one.reason.startsWith("vacuously");
+  const made = tool(`${SIGNS[one.outcome]} ${one.property}${isVacuous ? " (vacuously)" : ""}`, async () => {
     if (one.steps) await goTo(one.initial, one.steps, one.steps.length);
-    say(`${one.property}: ${one.outcome}. ${one.reason}`);
+    say(`${one.property}: ${one.outcome}${isVacuous ? ", but" : "."} ${one.reason}`);
   });
-  made.className = `mark ${one.outcome.replace(" ", "-")}`;
+  made.className = `mark ${one.outcome.replace(" ", "-")}${isVacuous ? " vacuous" : ""}`;
   made.dataset.property = one.property;
   made.title = one.steps ? `${one.outcome}: show the run` : one.outcome;
   return made;

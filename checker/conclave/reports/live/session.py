@@ -9,6 +9,7 @@ from typing import Any
 from conclave.base.errors import ConclaveError, UsageError
 from conclave.language.model import Model, State
 from conclave.language.properties import Property
+from conclave.language.warnings import ModelWarning, warnings_of
 from conclave.reports.evidence import ending
 from conclave.reports.flow import ask, flow_of
 from conclave.reports.live.look import Found, elected, is_asked_in, look, satisfies
@@ -20,7 +21,7 @@ from conclave.reports.trace_data import trace_data
 from conclave.runs.real_numbers import names_with_distances
 from conclave.runs.trace import Trace
 from conclave.runs.verdict import Run
-from conclave.runs.words import loop_words, printable, short_node_name
+from conclave.runs.words import loop_words, place_words, printable, short_node_name
 
 Predicate = Callable[[Any], Any]
 
@@ -129,14 +130,15 @@ class Session:
                 entry: dict[str, Any] = {
                     "property": printable(verdict.property),
                     "outcome": verdict.outcome.value,
-                    "reason": printable(verdict.reason),
+                    "reason": printable(f"vacuously: {verdict.vacuous}" if verdict.vacuous else verdict.reason),
                 }
                 if verdict.trace is not None and verdict.trace.initial in self._walk.initial:
                     entry["initial"] = self._walk.number_of(verdict.trace.initial)
                     entry["steps"] = names_with_distances(self._walk.model, verdict.trace)
                     entry["ending"] = printable(ending(verdict))
                 found.append(entry)
-        return {"verdicts": found}
+        known = warnings_of(self.model)  # the page has these from the start; the compiler finds others
+        return {"verdicts": found, "warnings": [_in_words(one) for one in self._run.warnings if one not in known]}
 
     def _trace(self, asked: Mapping[str, Any]) -> Trace:
         initial, steps = asked.get("initial", 0), asked.get("steps", [])
@@ -198,3 +200,8 @@ def _views(model: Model) -> dict[str, Predicate]:
 
 def _view(method: str, node: object) -> Predicate:
     return lambda model: getattr(model, method)(node)
+
+
+def _in_words(warning: ModelWarning) -> str:
+    place = f"{place_words(warning.position)}: " if warning.position else ""
+    return printable(f"Warning: {place}{warning.words}")

@@ -84,7 +84,7 @@ def _cell(row: SuiteRow, verdict: Verdict | None) -> str:
     if verdict is None:
         return "–"
     differs = bool(row.differences_of(verdict.property))
-    words = verdict.outcome.marked
+    words = verdict.outcome.marked + (", but vacuously" if verdict.vacuous else "")
     if verdict.outcome is Outcome.VIOLATED and verdict.trace is not None:
         words += f" in {len(verdict.trace)}" if len(verdict.trace) else " from the start"
     return f"**≠ {words}**" if differs else words

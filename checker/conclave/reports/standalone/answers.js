@@ -125,7 +125,7 @@ const work = {
       Object.assign(seen, isStuck ? { quiescent: true, stuck: true } : { quiescent: true });
       return (isStuck ? stuck : quiet)(state, number);
     });
-    const vacuous = (scope) => seen[scope] ? "" : `This says nothing: no ${scope === "stuck" ? "terminal" : scope} state is reachable. `;
+    const vacuous = (scope) => seen[scope] ? "" : `vacuously: no ${scope === "stuck" ? "terminal" : scope} state is reachable. `;
     const isAll = found < 0 && search.next === search.count, size = [`${isAll ? "All" : "The nearest"} ${grouped(search.count)} states were explored`,
       ...(search.cut ? [`up to the horizon: ${about.horizon.join(", ")}`] : []), ...(about.more ? [`from the first ${about.initial.length} initial states`] : [])].join(", ");
     const verdicts = open.map(([property, scope, doc, k]) => first[k] >= 0 ? { property, outcome: "violated", reason: `A shortest counterexample to: ${doc}`, ...search.way(first[k]) }

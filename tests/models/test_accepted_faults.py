@@ -1,0 +1,51 @@
+"""A shipped model gives verdicts with each fault that it accepts: none ends in a model error."""
+
+import pytest
+
+from conclave import UNLIMITED, check
+from conclave.checking.find_model import find_model, shipped
+from conclave.errors import UsageError
+from conclave.runs.verdict import Outcome
+
+ONCE = [
+    "crashes",
+    "partitions",
+    "broken_links",
+    "cut_links",
+    "wrong_suspicions",
+    "pauses",
+    "hangs",
+    "drift",
+    "losses",
+    "duplicates",
+    "cuts",
+]
+FAULTS = [*({name: 1} for name in ONCE), {"crashes": 1, "restarts": 1}, {"order": "any"}, {"links": "any"}]
+
+
+def has_no_model_error(name, **parameters):
+    run = check(name, properties="no model error", engine="explorer", memory="200M", **parameters)
+    return run.verdicts[0].outcome is not Outcome.MODEL_ERROR
+
+
+@pytest.mark.parametrize(
+    ("name", "parameters"),
+    [
+        ("bully", {"cut_links": 1}),
+        ("ring", {"links": "any"}),
+        ("chang-roberts", {"n": 2, "crashes": UNLIMITED, "restarts": UNLIMITED}),
+        ("itai-rodeh", {"n": 2, "duplicates": UNLIMITED}),
+    ],
+)
+def test_where_messages_pile_up(name, parameters):
+    assert has_no_model_error(name, **parameters)
+
+
+@pytest.mark.full
+@pytest.mark.parametrize("name", [name for name in shipped() if find_model(name)().networks])
+def test_each_fault_once(name):
+    for parameters in FAULTS:
+        try:
+            assert has_no_model_error(name, **parameters), parameters
+        except UsageError:  # not accepted
+            continue
