@@ -136,7 +136,7 @@ def test_a_crash_may_keep_the_leader_away_for_ever() -> None:
     found = chances("randomized", n=2, crashes=1)
     assert (found.least, found.most) == (Value.exactly(0), Value.exactly(1))
     assert found.trap is not None and "crash(i=0)" in found.trap.names
-    assert not found.averages
+    assert [(one.least, one.most) for one in found.averages[:1]] == [(Value.exactly(2), None)]
 
 
 class Coin(Model):

@@ -105,14 +105,14 @@ def test_against_a_list_of_all_schedulers(table: Table) -> None:
     assert average.most == (None if endless else Value.exactly(max(found)))
     tossed = mean({state: tossed_up(row) for state, row in enumerate(table)}, {GOAL: Fraction(0)}, 1)
     assert prospect.average_at_random(weights) == (None if tossed is None else Value.exactly(tossed))
-    with patch.object(values, "solve_small", return_value=None):  # as in processes that are large
+    with patch.object(values, "SMALL", 0):  # as in processes that are large
         assert prospect.average("weight", weights)[0] == average
         with patch.object(values, "_proved", return_value=None):  # where no fraction is found, a narrow range is proved
             rough, _ = prospect.average("weight", weights)
     for value, known in ((rough.least, average.least), (rough.most, average.most)):
         if value is not None and known is not None:
             assert value.low <= known.low <= value.high < value.low + Fraction(1, 10**9)
-    distribution = prospect.distribution("weight", weights)
+    distribution = prospect.distribution(average, weights)
     assert (distribution is None) == (endless or not prospect.steps.draws)
     if distribution is not None and len(reached(table)) <= 3:
         for k, (low, high) in enumerate(zip(distribution.worst[:2], distribution.best[:2], strict=False)):

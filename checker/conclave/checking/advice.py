@@ -33,7 +33,8 @@ def advice(exploration: Exploration, figures: Sequence[RuleFigures]) -> Iterator
     own = {rule.name: rule for rule in exploration.model.rules if not belongs_to_environment(rule)}
     states = exploration.search.states
     everywhere = [one.name for one in figures if one.name in own and 2 * one.enabled > states]
-    idle = _idle([own[name] for name in everywhere], exploration) if exploration.is_complete else []
+    chosen = [own[name] for name in everywhere if not any(one.drawn for one in own[name].parameters)]
+    idle = _idle(chosen, exploration) if exploration.is_complete else []
     if idle:
         yield (
             f"{' and '.join(idle)} can be taken forever without changing anything: write when(...) for what a step "

@@ -2,17 +2,18 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from dataclasses import replace
+from decimal import ROUND_FLOOR
 from pathlib import Path
 from types import FunctionType
-from typing import Any
 
-import numpy as np
-from numpy.typing import NDArray
-
+from conclave.base.deadline import GaveUp
+from conclave.base.deadline import until as until_deadline
 from conclave.base.errors import ModelFault, ModelMistake, UsageError
 from conclave.base.replace_file import replace_file
-from conclave.checking.message_bounds import goal_of, messages_of
+from conclave.checking.counted import Counter, counters_of, why_time_may_pass
+from conclave.checking.message_bounds import goal_of
 from conclave.compiler.system import TransitionSystem
 from conclave.language.formula import Atom, atom
 from conclave.language.model import Model
@@ -22,9 +23,14 @@ from conclave.liveness.run_graph import RunGraph
 from conclave.probability.chances import Prospect
 from conclave.probability.process import steps_of
 from conclave.probability.umb import umb_archive
-from conclave.runs.chances import LEADER, Chances
+from conclave.probability.values import Solver
+from conclave.runs.chances import LEADER, Average, Chances, Unfinished, rounded
+from conclave.runs.progress import Progress
 from conclave.runs.replay import replay
+from conclave.runs.request import Request
 from conclave.runs.trace import Trace
+
+_MAY_MISS = "under some fair scheduler, the goal may never be reached"
 
 
 def chances_of(runs: RunGraph, until: str = "", umb: Path | None = None) -> Chances:
@@ -33,24 +39,64 @@ def chances_of(runs: RunGraph, until: str = "", umb: Path | None = None) -> Chan
     until: the name of a predicate of the model, or none for an election. umb: a file to write for other tools.
 
     Raises ``UsageError`` where the question makes no sense, ``ModelMistake`` where what is drawn decides whether a step
-    is possible, ``MemoryError`` where there is no room.
+    is possible, ``MemoryError`` where there is no room, ``Unfinished`` at a deadline or Ctrl-C.
     """
-    prospect, event = _prospect(runs, until)
-    weights = _weights(runs)
+    request, counters = runs.exploration.request, counters_of(runs)
+    solver, known = Solver(_teller(request)), list[tuple[str, str]]()
+    prospect, event = _prospect(runs, until, solver)
     if umb is not None:
-        replace_file(umb, umb_archive(prospect.steps, prospect.initial, prospect.goal, weights))
-    least, most = prospect.probability()
-    if least.low < 1:
-        return Chances(event, least, most, trap=_replayed(runs, prospect.way_into_trap()))
-    averages = []
-    for what, of_transitions in weights.items():
-        average, path = prospect.average(what, of_transitions)
-        if path is not None:
-            average = replace(average, trace=_replayed(runs, path))
-            if not _has_faults(runs.exploration.system):
-                average = replace(average, at_random=prospect.average_at_random(of_transitions))
-        averages.append(average)
-    return Chances(event, least, most, tuple(averages), prospect.distribution(*next(iter(weights.items()))))
+        replace_file(
+            umb, umb_archive(prospect.steps, prospect.initial, prospect.goal, {c.what: c.weights for c in counters})
+        )
+    working = ""
+    try:
+        with until_deadline(request.deadline):
+            least, most = prospect.probability()
+            known += Chances(event, least, most).summary.items()
+            ways, averages = prospect if least.low == 1 else prospect.when_certain, []
+            for counter in counters:
+                if ways is None:
+                    break
+                working = counter.what
+                averages.append(_average(runs, ways, counter, is_certain=ways is prospect))
+                known = [*Chances(event, least, most, tuple(averages)).summary.items()]
+            working = ""
+            if least.low < 1:
+                return Chances(event, least, most, tuple(averages), trap=_replayed(runs, prospect.way_into_trap()))
+            distribution = prospect.distribution(averages[0], counters[0].weights)
+            return Chances(event, least, most, tuple(averages), distribution)
+    except (GaveUp, KeyboardInterrupt):
+        if working and solver.reached:
+            known.append((working, f"at least {rounded(solver.reached, 6, ROUND_FLOOR)}"))
+        raise Unfinished(", ".join(f"{what} {value}" for what, value in known)) from None
+
+
+def _average(runs: RunGraph, ways: Prospect, counter: Counter, is_certain: bool) -> Average:
+    """is_certain: whether all fair schedulers get to the goal, and not only those of ``ways``."""
+    if not is_certain:
+        return replace(ways.average(counter.what, counter.weights, has_most=False)[0], why_no_most=_MAY_MISS)
+    delay = why_time_may_pass(runs, ways) if counter.is_time else ""
+    average, path = ways.average(counter.what, counter.weights, has_most=not delay)
+    if delay:
+        return replace(average, why_no_most=delay)
+    if path is not None:
+        average = replace(average, trace=_replayed(runs, path))
+        if not _has_faults(runs.exploration.system):
+            average = replace(average, at_random=ways.average_at_random(counter.weights))
+    return average
+
+
+def _teller(request: Request) -> Callable[[str], None]:
+    """What shows progress, five times a second at most."""
+    last = 0.0
+
+    def tell(doing: str) -> None:
+        nonlocal last
+        if request.watcher is not None and request.deadline.elapsed > last + 0.2:
+            last = request.deadline.elapsed
+            request.watcher(Progress(request.title, 0, 0, 0, 0, 0, request.memory, 0, last, doing=doing))
+
+    return tell
 
 
 def _has_faults(system: TransitionSystem) -> bool:
@@ -65,7 +111,7 @@ def is_certain(runs: RunGraph) -> bool:
         return False
 
 
-def _prospect(runs: RunGraph, until: str = "") -> tuple[Prospect, str]:
+def _prospect(runs: RunGraph, until: str = "", solver: Solver | None = None) -> tuple[Prospect, str]:
     """The way to what is asked about, and what to call that; raises as ``chances_of`` does."""
     model = runs.exploration.model
     goal = _named(model, until) if until else goal_of(model)
@@ -76,7 +122,9 @@ def _prospect(runs: RunGraph, until: str = "") -> tuple[Prospect, str]:
     runs.evaluate([goal])
     if runs.values(goal).fault >= 0:
         raise ModelFault(f"in some state it cannot be told whether {goal.name}")
-    prospect = Prospect(steps_of(runs), runs.fairness, runs.graph.initial, runs.values(goal).holds, runs.growing())
+    prospect = Prospect(
+        steps_of(runs), runs.fairness, runs.graph.initial, runs.values(goal).holds, runs.growing(), solver
+    )
     horizon = runs.exploration.system.horizon
     if horizon and prospect.may_take(runs.labels.horizon()[runs.graph.labels]):
         raise UsageError(
@@ -98,13 +146,3 @@ def _replayed(runs: RunGraph, path: lasso.Path) -> Trace:
     """A run whose steps are given by transitions, as the model's own Python makes it."""
     labels = ((int(runs.graph.labels[transition]), target) for transition, target in path.steps)
     return replay(runs.exploration.model, *runs.run(path.initial, tuple(labels)))
-
-
-def _weights(runs: RunGraph) -> dict[str, NDArray[Any]]:
-    """What is counted, by name: for each transition how much of it."""
-    found: dict[str, NDArray[Any]] = {
-        what: runs.named(step)[runs.graph.labels] for what, step in runs.exploration.model.counted.items()
-    }
-    if runs.exploration.model.networks:
-        found["messages"] = messages_of(runs)
-    return found or {"steps": np.ones(runs.graph.transitions, np.uint8)}

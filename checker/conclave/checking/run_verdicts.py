@@ -11,6 +11,7 @@ from conclave.checking.state_verdicts import judge_of, why_stopped
 from conclave.checking.temporal_verdicts import evaluate_all, never_within_reach, temporal_verdict
 from conclave.language.model import Model
 from conclave.liveness.run_graph import RunGraph, room_beside
+from conclave.runs.chances import Unfinished
 from conclave.runs.memory_limit import more_memory
 from conclave.runs.verdict import Cost, Judge, Outcome, Run, Verdict
 from conclave.search.exploration import Exploration, explore
@@ -35,7 +36,7 @@ def with_runs(
     costs: tuple[Cost, ...] = ()
     likely: Chances | None = None
     notes: list[str] = []
-    interrupted = run.interrupted
+    interrupted, so_far = run.interrupted, ""
     stopped = why_stopped(exploration) or (_stopped(exploration) if interrupted else "")
     if not stopped:
         try:
@@ -77,14 +78,16 @@ def with_runs(
             stopped = _out_of_memory(problem)
         except ModelFault as fault:
             stopped = fault.problem
-        except KeyboardInterrupt:
-            interrupted = not exploration.is_late
+        except (KeyboardInterrupt, Unfinished) as end:
+            interrupted, so_far = not exploration.is_late, str(end)
             stopped = _stopped(exploration)
     told = [verdicts.get(one.name, judge.says(one, Outcome.UNKNOWN, stopped)) for one, _ in temporal]
     if stopped and bounds:
         notes.append(f"messages and steps were not counted: {stopped}")
     if stopped and ask_chances is not None:
-        notes.append(f"nothing is known of probabilities: {stopped}")
+        notes.append(
+            f"{stopped}; known so far: {so_far}" if so_far else f"nothing is known of probabilities: {stopped}"
+        )
     if costs and judge.horizon:
         notes.append("messages and steps are counted up to the horizon")
     return replace(

@@ -6,7 +6,7 @@ from typing import Any
 
 from conclave.base.errors import Position
 from conclave.language.warnings import ModelWarning
-from conclave.runs.chances import Chances, Value
+from conclave.runs.chances import Chances, Value, in_full
 from conclave.runs.trace import Trace
 from conclave.runs.verdict import Bound, Cost, Run, Verdict
 
@@ -116,6 +116,10 @@ def chances_as_dict(chances: Chances) -> dict[str, Any]:
     if chances.distribution is not None:
         of = chances.distribution
         found["within"] = {"what": of.what, "worst": list(map(float, of.worst)), "best": list(map(float, of.best))}
+        found["within"] |= {
+            "marks": [{"at": in_full(k), "worst": float(worst), "best": float(best)} for k, worst, best in of.marks],
+            "quantile": None if of.quantile is None else in_full(of.quantile),
+        }
     if chances.trap is not None:
         found |= {"trap": chances.trap.names, "initial": initial_as_dict(chances.trap)}
     return found
@@ -124,7 +128,7 @@ def chances_as_dict(chances: Chances) -> dict[str, Any]:
 def _value(value: Value | None) -> str | list[float] | None:
     if value is None:
         return None
-    return str(value.low) if value.is_exact else [float(value.low), float(value.high)]
+    return str(value) if value.is_exact else [float(value.low), float(value.high)]
 
 
 def initial_as_dict(trace: Trace) -> dict[str, str]:

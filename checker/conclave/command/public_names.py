@@ -58,6 +58,7 @@ from conclave.language.properties import LeftOut, left_out, temporal
 from conclave.language.rules import fault, initial, invariant, receive, rule, when, within
 from conclave.language.step_properties import refines, step_property
 from conclave.language.timers import Timer
+from conclave.language.weighted import Weighted
 from conclave.language.witnesses import reachable
 
 __all__ = [
@@ -101,6 +102,7 @@ __all__ = [
     "Uniform",
     "UnreliableLinks",
     "Var",
+    "Weighted",
     "all_but",
     "always",
     "always_eventually",

@@ -2,17 +2,16 @@
 
 from __future__ import annotations
 
-from fractions import Fraction
-
 from conclave.command.terminal import terminal_width
-from conclave.reports.quantity_words import rows_of
+from conclave.reports.quantity_words import count_words, rows_of
 from conclave.reports.text import trace_text
-from conclave.runs.chances import LEADER, NINES, Chances, Distribution
+from conclave.runs.chances import LEADER, Chances, Distribution, percent
 
 WIDTH = 20
 """Signs that stand for all runs."""
 
-ROWS = 1, 2, 5, 10, 20, 50, 100, 200
+ROWS = 8
+"""Of the table."""
 
 
 def show_chances(chances: Chances) -> None:
@@ -36,17 +35,12 @@ def show_chances(chances: Chances) -> None:
 
 
 def _show(distribution: Distribution, runs: str) -> None:
-    what, last = distribution.what, len(distribution.worst) - 1
-    parts = [(_percent(low), _percent(high)) for low, high in zip(distribution.worst, distribution.best, strict=True)]
-    differ = any(low != high for low, high in parts)
-    print(f"\n  {what}   finished by then{' (worst-case and best-case scheduler)' if differ else ''}")
-    for k in ROWS:
-        if k < last and distribution.best[k]:
-            shown = "  ".join(parts[k] if differ else parts[k][:1])
-            print(f"  {k:>{len(what)}}   {shown}  {'█' * int(distribution.worst[k] * WIDTH)}".rstrip())
-    if distribution.worst[-1] >= NINES:
-        print(f"  99 of 100 {runs} take at most {last} {what}")
-
-
-def _percent(part: Fraction) -> str:
-    return f"{float(part) * 100:5.2f} %"
+    what, marks = distribution.what, [mark for mark in distribution.marks if mark[2]][-ROWS:]
+    rows = [(count_words(k), f"{percent(low):>5} %", f"{percent(high):>5} %", low) for k, low, high in marks]
+    differ = any(low != high for _, low, high, _ in rows)
+    width = max([len(what), *(len(row[0]) for row in rows)])
+    print(f"\n  {what:>{width}}   finished by then{' (worst-case and best-case scheduler)' if differ else ''}")
+    for k, low, high, part in rows:
+        print(f"  {k:>{width}}   {low}{f'  {high}' if differ else ''}  {'█' * int(part * WIDTH)}".rstrip())
+    if distribution.quantile is not None:
+        print(f"  99 of 100 {runs} take at most {count_words(distribution.quantile)} {what}")

@@ -3,9 +3,10 @@
 from __future__ import annotations
 
 import inspect
-from collections.abc import Callable, Hashable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Hashable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from enum import Enum
+from fractions import Fraction
 from typing import Any
 
 from conclave.base.errors import ModelMistake, Position
@@ -19,6 +20,7 @@ from conclave.language.rules import FAIR, FIRST_NODE, Fairness, Per, RuleKind, R
 from conclave.language.source_places import position_of
 from conclave.language.steps import Argument
 from conclave.language.types import EnumType, MapType, OptionalType, Plain, Type
+from conclave.language.weighted import Weighted
 
 MOST_INSTANCES = 1_000_000
 """The most instances of one rule."""
@@ -39,6 +41,12 @@ class RuleParameter:
     name: str
     type: Type
     drawn: bool
+    probabilities: tuple[tuple[Plain, Fraction], ...] = ()
+    """The values that may be drawn, if they are not all of the type and as likely."""
+
+    def values(self) -> Iterable[Plain]:
+        """The values with which the rule has an instance."""
+        return [value for value, _ in self.probabilities] or self.type.values()
 
 
 @dataclass(frozen=True)
@@ -100,13 +108,14 @@ def bound_rules(
     names: tuple[str, ...],
     networks: Mapping[str, Links],
     resolve: Callable[[Domain[Any]], Type],
+    model: Any,
 ) -> Iterator[Rule]:
     """The rules of a model class, in order; first its own, then those of its links.
 
     ``names`` are the methods that are rules, ``resolve`` makes a declared type concrete. Raises ``ModelMistake`` where
     a rule and its decorator do not fit.
     """
-    found = [_method_rule(cls, name, networks, resolve) for name in names]
+    found = [_method_rule(cls, name, networks, resolve, model) for name in names]
     for rule in found:
         if rule.network is not None and rule.receivers is None:
             others = [other.receivers or () for other in found if other.network == rule.network]
@@ -134,7 +143,9 @@ def rule_of_time(tick: Callable[..., Any], taken: tuple[str, ...]) -> Rule:
     )
 
 
-def _method_rule(cls: type, name: str, networks: Mapping[str, Links], resolve: Callable[[Domain[Any]], Type]) -> Rule:
+def _method_rule(
+    cls: type, name: str, networks: Mapping[str, Links], resolve: Callable[[Domain[Any]], Type], model: Any
+) -> Rule:
     found = mark_of(cls, name)
     assert found is not None
     mark: RuleMark = found[1]
@@ -180,7 +191,8 @@ def _method_rule(cls: type, name: str, networks: Mapping[str, Links], resolve: C
         if counters_in(of):
             remedy = "choose a node, and take its number"
             raise ModelMistake(f"parameter {argument} of {name} is an unbounded counter", remedy, place)
-        parameters.append(RuleParameter(argument, of, isinstance(declaration, Uniform)))
+        drawn = declaration.probabilities(of, model) if isinstance(declaration, Weighted) else ()
+        parameters.append(RuleParameter(argument, of, isinstance(declaration, Uniform), drawn))
     count = 1
     for parameter in parameters:
         count *= parameter.type.size

@@ -86,7 +86,7 @@ class Model:
 
     __has_check_environment__ = added("check_environment")
 
-    counted: ClassVar[Mapping[str, str]] = {}
+    counted: ClassVar[Mapping[str, str | tuple[str, ...]]] = {}
     """What ``conclave chance`` counts besides messages and steps, and by which step: ``{"rounds": "draw(i=0)"}``."""
 
     def __init_subclass__(cls, **keywords: Any) -> None:
@@ -202,7 +202,7 @@ class Model:
         put("networks", networks)
         put("_state", {name: of.first for name, of in variables.items()})
         put("_timers", timers_of(type(self), self.declared_variables, variables))
-        rules = (*bound_rules(type(self), self.rule_names, networks, self._resolve), *crash_rules(self))
+        rules = (*bound_rules(type(self), self.rule_names, networks, self._resolve, self), *crash_rules(self))
         put("rules", (*rules, rule_of_time(tick, self.rule_names)) if self._timers else rules)
         try:
             self.check_parameters()

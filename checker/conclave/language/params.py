@@ -2,8 +2,11 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Mapping
+from decimal import Decimal
 from enum import Enum
+from fractions import Fraction
 from typing import Any, TypeVar, overload
 
 from conclave.base.errors import ModelFault, ModelMistake, UsageError
@@ -140,6 +143,39 @@ class Parameter(Expression):
         return str(value)
 
 
+def exact_number(value: Any) -> Fraction | None:
+    """A number, or a text such as ``0.001``, ``1e-6`` or ``1/1000``, as it is written; None for anything else."""
+    if isinstance(value, int | Fraction):
+        return None if isinstance(value, bool) else Fraction(value)
+    if not isinstance(value, float | Decimal | str) or re.search(r"[eE][+-]?[\d_]{4}", str(value)):
+        return None
+    try:
+        return Fraction(str(value))
+    except (ValueError, ZeroDivisionError):
+        return None
+
+
+class Ratio(Parameter):
+    """A parameter that is no whole number, such as a probability. Its value is an exact fraction."""
+
+    def accept(self, value: Any) -> Fraction:
+        number = exact_number(value)
+        is_below = number is not None and self.least is not None and number < self.least
+        if number is None or is_below or (self.most is not None and number > self.most):
+            raise UsageError(f"parameter {self.name} takes {self.takes()}, not {value!r}")
+        return number
+
+    def takes(self) -> str:
+        return super().takes().replace("whole ", "") + ", written as 0.001, 1e-6 or 1/1000"
+
+    def parse(self, text: str) -> Fraction:
+        return self.accept(text)
+
+    def show(self, value: Any) -> str:
+        short = repr(float(value)).removesuffix(".0") if abs(value) < MOST else ""
+        return short if exact_number(short) == value else str(value)
+
+
 class Setting(Parameter):
     """A parameter of which each element of a domain has a value of its own, typed ``6,3``; one value is that of all."""
 
@@ -197,18 +233,24 @@ def Param(
 ) -> Any:
     """Declare a parameter of a model: its default (which fixes its type) and what it means.
 
-    The default is an ``int``, ``bool``, ``str``, enum member or tuple of numbers. ``least`` and ``most``
+    The default is an ``int``, ``bool``, ``str``, enum member or tuple of numbers; or a ``float`` or ``Fraction``
+    for a probability, which is read exactly. ``least`` and ``most``
     bound a number; with ``unlimited`` the word "unlimited" (``UNLIMITED``) is accepted too.
 
     ``per=Node``: each node has a value of its own, ``self.patience[i]``. A single one is that of all nodes; several are
     written ``patience=6,3``.
     """
-    if not isinstance(default, bool | int | str | tuple | Enum):
+    is_ratio = isinstance(default, float | Fraction) and exact_number(default) is not None
+    if not is_ratio and not isinstance(default, bool | int | str | tuple | Enum):
         raise mistake_here(
             f"Param({default!r}): a parameter is a number, a truth value, a word, an enum member or a tuple",
             "give a default of one of these types",
         )
-    if per is None:
+    if is_ratio:
+        if per is not None or unlimited:
+            raise mistake_here(f"Param({default!r}) is no whole number", "leave per= and unlimited= out")
+        parameter: Parameter = Ratio(exact_number(default), doc, least, most, False)
+    elif per is None:
         parameter = Parameter(default, doc, least, most, unlimited)
     else:
         if isinstance(default, tuple) or not hasattr(per, "resolve"):

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
-from fractions import Fraction
 from functools import cached_property
 from itertools import pairwise
 from math import ceil
@@ -14,21 +13,14 @@ from numpy.typing import NDArray
 
 from conclave.liveness.fairness import Fairness
 from conclave.liveness.graph import BoolArray, Int64Array, UInt32Array
-from conclave.liveness.kernel_calls import call
 from conclave.liveness.lasso import Path
 from conclave.liveness.shortest_paths import search
-from conclave.probability.contraction import GOAL, Contraction, branches_of, contracted
-from conclave.probability.kernels_chance import raise_values
-from conclave.probability.process import Steps
+from conclave.probability.contraction import Contraction, branches_of, contracted
+from conclave.probability.distribution import distribution_of
+from conclave.probability.process import COARSE, Steps
 from conclave.probability.staying import end_components, traps
-from conclave.probability.values import Solution, mean_of, solve, value_of
-from conclave.runs.chances import NINES, Average, Distribution, Value
-
-ONE = 1 << 40
-"""What stands for all runs where parts of them are whole numbers."""
-
-EFFORT, BASE = 1 << 30, 1 << 18
-"""About so many branches are looked at for a distribution, in all; each sum costs as many as this besides."""
+from conclave.probability.values import Solution, Solver
+from conclave.runs.chances import Average, Distribution, Value
 
 
 class Prospect:
@@ -41,9 +33,11 @@ class Prospect:
         initial: Int64Array,
         goal: BoolArray,
         growing: Iterable[tuple[Fairness, Sequence[BoolArray]]] = (),
+        solver: Solver | None = None,
     ) -> None:
         """growing: what is owed in place of ``fairness`` in runs that take some of certain transitions for ever."""
         self.steps, self.initial, self.goal = steps, initial, goal
+        self.solver = solver or Solver(lambda doing: None)
         region = np.where(goal, np.int32(-1), np.int32(0))
         ways = search(steps.branches[steps.choices], steps.targets, region, initial[~goal[initial]])
         self.before: BoolArray = ways.depth >= 0
@@ -57,38 +51,47 @@ class Prospect:
         """That of reaching the goal, with the worst and the best fair scheduler."""
         if not self.traps.any():
             return Value.exactly(1), Value.exactly(1)
-        fails = value_of(*self._at(self._failing))
-        reaches = value_of(*self._at(self._reaching(self.goal, np.zeros_like(self.goal))))
-        return Value(1 - fails.high, 1 - fails.low), reaches
+        fails = self._failing[0]
+        return Value(1 - fails.high, 1 - fails.low), self._arriving[0]
 
     @cached_property
-    def _failing(self) -> Solution:
+    def _failing(self) -> tuple[Value, Solution]:
         return self._reaching(self.traps, self.goal)
 
-    def _reaching(self, wanted: BoolArray, over: BoolArray) -> Solution:
+    @cached_property
+    def _arriving(self) -> tuple[Value, Solution]:
+        return self._reaching(self.goal, np.zeros_like(self.goal))
+
+    def _reaching(self, wanted: BoolArray, over: BoolArray) -> tuple[Value, Solution]:
         """The largest probability of one place, where runs are over at another."""
         ways = contracted(self.steps, self.before, over, self.idle, wanted)
-        return solve(ways, np.zeros(ways.targets.size, np.uint32), True, at_trap=1)
+        return self.solver.value(ways, np.zeros(ways.targets.size, np.uint32), True, self.initial, at_trap=1)
 
-    def _at(self, solution: Solution) -> tuple[Solution, Int64Array]:
-        return solution, solution.process.number[self.initial]
-
-    def average(self, what: str, of_transitions: NDArray[Any]) -> tuple[Average, Path | None]:
-        """How much weight there is on the way, where all fair runs get there.
+    def average(self, what: str, of_transitions: NDArray[Any], has_most: bool = True) -> tuple[Average, Path | None]:
+        """How much weight there is on the way, where all fair runs get there. has_most: unless it is known not to.
 
         Where that is up to the scheduler, also a run of the worst one that takes no less than it does on average.
         """
         ways, weights, is_endless = self._ways(of_transitions)
-        best = solve(ways, weights, False)
-        least = value_of(*self._at(best))
-        if is_endless:
+        least, best = self.solver.value(ways, weights, False, self.initial)
+        if is_endless or not has_most:
             return Average(what, least, None), None
-        worst = solve(ways, weights, True, least=best)
-        most = value_of(*self._at(worst))
+        most, worst = self.solver.value(ways, weights, True, self.initial, least=best)
         if least == most:
             return Average(what, least, most), None
         weights, wanted = self.steps.weights(of_transitions), ceil(most.low)
         return Average(what, least, most), run_of(self.steps, worst, self.initial, self.goal, weights, wanted)
+
+    @cached_property
+    def when_certain(self) -> Prospect | None:
+        """The way of those schedulers alone that get to the goal with probability 1; None if there is none."""
+        likely, solution = self._arriving
+        if likely.low < 1:
+            return None
+        number = solution.process.number
+        sure = (number >= 0) & (solution.values == solution.one)[number]
+        steps = staying_within(self.steps, sure, self.goal)
+        return Prospect(steps, Fairness.none(0), self.initial[sure[self.initial]], self.goal, solver=self.solver)
 
     def average_at_random(self, of_transitions: NDArray[Any]) -> Value | None:
         """How much there is on average where every possible step, and every initial state, is as likely.
@@ -99,7 +102,7 @@ class Prospect:
         if chain.traps.any():
             return None
         ways, weights, _ = chain._ways(of_transitions)
-        return mean_of(*self._at(solve(ways, weights, True)))
+        return self.solver.value(ways, weights, True, self.initial, is_mean=True)[0]
 
     @cached_property
     def _at_random(self) -> Prospect:
@@ -107,14 +110,14 @@ class Prospect:
 
     def way_into_trap(self) -> Path:
         """A run to where a fair one can stay for ever without the goal, as the worst scheduler makes it."""
-        return run_of(self.steps, self._failing, self.initial, self.traps)
+        return run_of(self.steps, self._failing[1], self.initial, self.traps)
 
-    def distribution(self, what: str, of_transitions: NDArray[Any]) -> Distribution | None:
+    def distribution(self, average: Average, of_transitions: NDArray[Any]) -> Distribution | None:
         """How many runs get there with how much weight; None where it is up to schedulers, or may grow for ever."""
-        ways, weights, is_endless = self._ways(of_transitions)
-        if is_endless or not self.steps.draws:
+        if average.most is None or not self.steps.draws:
             return None
-        return Distribution(what, *parts_done(ways, weights, ways.number[self.initial], NINES))
+        ways, weights, _ = self._ways(of_transitions)
+        return distribution_of(average.what, ways, weights, ways.number[self.initial], average.most.high)
 
     def may_take(self, transitions: BoolArray) -> bool:
         """Whether some of these transitions can be taken before the goal."""
@@ -123,8 +126,14 @@ class Prospect:
         )
         return bool((of_state & self.before).any())
 
-    def _is_endless(self, weights: UInt32Array) -> bool:
-        return self.idle.exist and bool((~self.steps.all_of(weights == 0) & self.idle.stays).any())
+    def looping(self, of_transitions: NDArray[Any]) -> BoolArray:
+        """The states from which a scheduler can add weight and come back, as often as it likes."""
+        found = np.zeros(self.steps.states, np.bool_)
+        if self.idle.exist:
+            found[self.steps.sources[~self.steps.all_of(self.steps.weights(of_transitions) == 0) & self.idle.stays]] = (
+                True
+            )
+        return found
 
     def _ways(self, of_transitions: NDArray[Any]) -> tuple[Contraction, UInt32Array, bool]:
         """The way to the goal, where nobody stays for nothing; its weights; and whether one may go round for more."""
@@ -133,7 +142,7 @@ class Prospect:
         if self.idle.exist:
             idle = end_components(self.steps, self.before, weights == 0)
             ways = contracted(self.steps, self.before, self.goal, idle)
-        return ways, weights[ways.origin], self._is_endless(weights)
+        return ways, weights[ways.origin], bool(self.looping(of_transitions).any())
 
     @cached_property
     def _straight(self) -> Contraction:
@@ -143,39 +152,20 @@ class Prospect:
 
 def at_random(steps: Steps) -> Steps:
     """The same process where a scheduler tosses dice: in each state, every possible step is as likely."""
-    sizes, choices = np.diff(steps.branches), np.diff(steps.choices)
-    # each branch so often that all choices of a state have as many
-    common = np.lcm.reduceat(sizes, steps.choices[:-1])
-    times = np.repeat(common, choices) // sizes
-    origin = np.repeat(np.arange(steps.targets.size), np.repeat(times, sizes))
-    branches = np.concatenate([[0], np.cumsum(choices * common)])
-    nobody = np.full(steps.states, -1)
-    return Steps(np.arange(steps.states + 1), branches, steps.targets[origin], nobody, steps.transitions[origin])
+    totals = steps.totals if steps.odds is None else steps.totals.astype(object)
+    common = np.repeat(np.lcm.reduceat(totals, steps.choices[:-1]), np.diff(steps.choices))
+    odds = np.repeat(common // totals, np.diff(steps.branches)) * (1 if steps.odds is None else steps.odds)
+    odds = odds.astype(np.int64) if odds.max() <= COARSE else odds.astype(object)
+    arrays = np.arange(steps.states + 1), steps.branches[steps.choices], steps.targets
+    return Steps(*arrays, np.full(steps.states, -1), steps.transitions, odds=odds)
 
 
-def parts_done(
-    process: Contraction, weights: UInt32Array, initial: Int64Array, enough: Fraction
-) -> tuple[tuple[Fraction, ...], tuple[Fraction, ...]]:
-    """The part of all runs that reach the goal with at most so much weight, for 0, 1, 2, ... up to where it is enough.
-
-    First with the worst scheduler, then with the best.
-    """
-    span, states = int(weights.max(initial=0)), process.states
-    # for each scheduler the values for the last few sums, the present one at the end
-    rows = np.zeros((2, span + 1, states), np.int64)
-    arrays = process.choices, process.branches, process.targets, weights, states
-    worst: list[Fraction] = []
-    best: list[Fraction] = []
-    while len(worst) * (weights.size + BASE) < EFFORT and (not worst or worst[-1] < enough):
-        rows[:, :-1] = rows[:, 1:]
-        rows[:, -1, GOAL] = ONE
-        for most, found, extreme in ((0, worst, np.min), (1, best, np.max)):
-            if most:  # often the same
-                np.maximum(rows[1, -1], rows[0, -1], out=rows[1, -1])
-            while call(raise_values, *arrays, most, 0, states, span * states, ONE, rows[most].reshape(-1)) > 0:
-                pass
-            found.append(Fraction(int(extreme(rows[most, -1, initial])), ONE))
-    return tuple(worst), tuple(best)
+def staying_within(steps: Steps, states: BoolArray, goal: BoolArray) -> Steps:
+    """The same process without the choices that may leave some states before the goal, and without fairness."""
+    kept = np.flatnonzero(steps.all_of(states[steps.targets]) | (goal | ~states)[steps.sources])
+    branches, places = branches_of(steps, kept)
+    arrays = np.searchsorted(kept, steps.choices), branches, steps.targets[places]
+    return Steps(*arrays, np.full(kept.size, -1), steps.transitions[places], odds=steps.odds_of(places))
 
 
 # Runs that show what a scheduler does.

@@ -3,20 +3,22 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from itertools import count
 from typing import TypeVar
 
 import numpy as np
 from numpy.typing import NDArray
 
-from conclave.base.errors import UsageError
+from conclave.base.deadline import keep_going
 from conclave.liveness.graph import Int64Array, UInt32Array
 from conclave.liveness.kernel_calls import call
 from conclave.probability.contraction import TRAP, Contraction
 from conclave.probability.kernels_chance import TOO_LARGE, raise_values
 
-FINENESS = 44, 32, 20
+FINENESS = 44, 38, 32
 """Powers of 2: how many units are one; the coarser ones are for sums that would be too large."""
+
+SWEEPS = 2048
+"""So many take about as long as exact values do."""
 
 LARGEST = 1 << 62
 
@@ -27,24 +29,27 @@ def climb(
     process: Contraction,
     weights: UInt32Array,
     most: bool,
-    at_trap: int = 0,
-    guess: Callable[[NDArray[np.float64], int], T | None] = lambda near, one: None,
-) -> tuple[Int64Array, int, T | None]:
+    at_trap: int,
+    guess: Callable[[NDArray[np.float64], int], T | None],
+    tell: Callable[[Int64Array, int], None],
+) -> tuple[Int64Array, int, T | None] | None:
     """The largest (or smallest) mean of the sum of weights for each state, and how many of its units are one.
 
     at_trap: what is added in a trap. guess: is shown now and then where the values tend to; what it makes of that ends
-    the climb, unless it is None. Raises ``UsageError`` for a mean that is beyond all measure.
+    the climb, unless it is None. tell: is shown the values so far. None if they grow too large, or for too long.
     """
-    limit = LARGEST // max(int(np.diff(process.branches).max(initial=1)), 1)
-    arrays = process.choices, process.branches, process.targets, weights, process.states, most
+    limit = LARGEST // int(process.totals.max(initial=1))
+    arrays = *process.arrays, weights, process.states, most
     for power in FINENESS:
         one = 1 << power
         room = limit - int(weights.max(initial=0)) * one
         values = np.zeros(process.states, np.int64)
         values[TRAP] = at_trap * one
         before = last = values
-        for sweep in count(1):
+        for sweep in range(1, SWEEPS + 1):
+            keep_going()
             before, last = last, values.copy()
+            tell(last, one)
             grown = call(raise_values, *arrays, one, 0, 0, room, values) if room > 0 else TOO_LARGE
             if grown == TOO_LARGE:
                 break
@@ -52,7 +57,9 @@ def climb(
                 known = guess(_limit(before, last, values) / one, one)
                 if grown == 0 or known is not None:
                     return values, one, known
-    raise UsageError("the expected number of steps is above 10^12, too large to compute")
+        else:
+            return None
+    return None
 
 
 def _limit(first: Int64Array, second: Int64Array, third: Int64Array) -> NDArray[np.float64]:

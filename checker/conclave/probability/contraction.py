@@ -32,7 +32,8 @@ class Contraction(Process):
         kept = choices[has_one]
         branches, places = branches_of(self, kept)
         offsets = np.concatenate([[0], np.cumsum(has_one)])
-        return Contraction(offsets, branches, self.targets[places], self.number, self.origin[places], self.stays)
+        arrays = offsets, branches, self.targets[places], self.number, self.origin[places], self.stays
+        return Contraction(*arrays, odds=self.odds_of(places))
 
 
 def branches_of(process: Process, choices: Int64Array) -> tuple[Int64Array, Int64Array]:
@@ -70,4 +71,4 @@ def contracted(
     states = int(used.sum()) + 2
     choices = np.searchsorted(sources[kept], np.arange(states + 1))
     targets = number[process.targets[origin]].astype(np.uint32)
-    return Contraction(choices, branches, targets, number, origin, components.stays)
+    return Contraction(choices, branches, targets, number, origin, components.stays, odds=process.odds_of(origin))

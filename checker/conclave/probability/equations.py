@@ -11,7 +11,7 @@ from conclave.liveness.graph import UInt32Array
 from conclave.probability.contraction import Contraction
 
 Whole = NDArray[Any]
-"""Whole numbers: of 64 bits, or of any size, which takes longer."""
+"""Whole numbers of 64 bits; or exact numbers of any size, which takes longer."""
 
 
 def gaps_of(process: Contraction, weights: UInt32Array, values: Whole, one: int) -> Whole:
@@ -21,8 +21,9 @@ def gaps_of(process: Contraction, weights: UInt32Array, values: Whole, one: int)
     """
     if not process.targets.size:
         return np.empty(0, np.int64)
-    promised = np.add.reduceat(values[process.targets] + weights.astype(values.dtype) * one, process.branches[:-1])
-    return np.asarray(promised - values[process.sources] * np.diff(process.branches))
+    each = values[process.targets] + weights.astype(values.dtype) * one
+    promised = np.add.reduceat(each if process.odds is None else each * process.odds, process.branches[:-1])
+    return np.asarray(promised - values[process.sources] * process.totals)
 
 
 def solves(process: Contraction, weights: UInt32Array, most: bool, values: Whole, one: int) -> bool:

@@ -1,7 +1,7 @@
 """What decision processes are asked in machine code: who can stay, and what values come to, in whole numbers.
 
 A process is made of states, the choices of each (``choices``, one more than states, are offsets), the branches of each
-choice (``branches``, one more than choices), of which one is drawn, all alike, and where each leads (``targets``).
+choice (``branches``, one more than choices), of which one is drawn, and where each leads (``targets``).
 """
 
 from __future__ import annotations
@@ -46,6 +46,8 @@ def raise_values(
     choices: Longs,
     branches: Longs,
     targets: Halves,
+    odds: Halves,
+    has_odds: int,
     weights: Halves,
     states: int,
     most: int,
@@ -57,8 +59,10 @@ def raise_values(
 ) -> int:
     """Raise the value of each state to what its best choice promises, once; how many grew, or ``TOO_LARGE``.
 
-    A choice promises the mean of its branches, rounded down: the value of where a branch leads, and ``one`` for each
-    unit of its weight. most: whether the best choice is the one that promises most, or least. The values begin at
+    A choice promises the mean of its branches by their odds, if there are any, rounded down: the value of where a
+    branch leads, and ``one`` for each unit of its weight.
+
+    most: whether the best choice is the one that promises most, or least. The values begin at
     ``row``; those that a branch looks at are, for each unit of its weight, ``earlier`` places before.
     """
     grown = 0
@@ -69,11 +73,16 @@ def raise_values(
             first = branches[choice]
             end = branches[choice + 1]
             total = 0
+            parts = 0
             for branch in range(first, end):
                 weight = weights[branch]
-                total += values[row + targets[branch] - weight * earlier] + weight * one
-            if end - first > 1:
-                total = divided(total, end - first)
+                part = 1
+                if has_odds != 0:
+                    part = odds[branch]
+                total += part * (values[row + targets[branch] - weight * earlier] + weight * one)
+                parts += part
+            if parts > 1:
+                total = divided(total, parts)
             if best < 0 or (total > best if most != 0 else total < best):
                 best = total
         if best > values[row + state]:

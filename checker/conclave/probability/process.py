@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+import math
+from dataclasses import dataclass, field, replace
+from functools import cached_property
 from typing import Any
 
 import numpy as np
@@ -17,19 +19,45 @@ from conclave.liveness.stuttering import idle_states, inserted
 
 PER_TRANSITION = 96
 """Bytes that a process takes, and all that is done with it."""
+COARSE = 1 << 20
+"""The odds of a choice add up to so much at most, if their products with values are to fit into a word."""
 
 
 @dataclass(frozen=True)
 class Process:
-    """States, what can be chosen in each, and what can come of that, all branches of a choice being as likely.
+    """States, what can be chosen in each, and what can come of that.
 
     choices: int64 (states + 1): the choices of state s are those from ``choices[s]`` to ``choices[s + 1]``. branches:
-    int64 (choices + 1): in the same way the branches of a choice. targets: uint32: where each branch leads.
+    int64 (choices + 1): in the same way the branches of a choice. targets: uint32: where each branch leads. odds:
+    whole numbers above 0, in whose proportion the branches of a choice are drawn; None if all are as likely.
     """
 
     choices: Int64Array
     branches: Int64Array
     targets: UInt32Array
+    odds: NDArray[Any] | None = field(default=None, kw_only=True)
+
+    @property
+    def totals(self) -> NDArray[Any]:
+        """For each choice the sum of its odds."""
+        if self.odds is None or not self.odds.size:
+            return np.diff(self.branches)
+        return np.asarray(np.add.reduceat(self.odds, self.branches[:-1]))
+
+    @cached_property
+    def is_coarse(self) -> bool:
+        """Whether its odds are small enough for machine code."""
+        return bool(self.totals.max(initial=1) <= COARSE)
+
+    @property
+    def arrays(self) -> tuple[Any, ...]:
+        """What kernels take of a process that is coarse."""
+        odds = np.empty(0, np.uint32) if self.odds is None else self.odds.astype(np.uint32)
+        return self.choices, self.branches, self.targets, odds, odds.size
+
+    def odds_of(self, places: Int64Array) -> NDArray[Any] | None:
+        """The odds of some branches."""
+        return None if self.odds is None else self.odds[places]
 
     @property
     def states(self) -> int:
@@ -99,7 +127,23 @@ def steps_of(runs: RunGraph) -> Steps:
     branches = np.append(first, targets.size)
     _demand_whole(rules, chosen[first], np.diff(branches))
     labels_or_none = np.where(labels[first] == label, -1, labels[first].astype(np.int64))
-    return Steps(np.searchsorted(branches, offsets), branches, targets, labels_or_none, transitions)
+    steps = Steps(np.searchsorted(branches, offsets), branches, targets, labels_or_none, transitions)
+    is_weighted = any(parameter.probabilities for rule in rules for parameter in rule.parameters)
+    return replace(steps, odds=_odds(runs, labels, label)) if is_weighted else steps
+
+
+def _odds(runs: RunGraph, labels: UInt32Array, staying: int) -> NDArray[Any]:
+    """For each of some labels, the odds of what its step draws."""
+    system, (used, places) = runs.exploration.system, np.unique(labels, return_inverse=True)
+    odds = [1] * used.size
+    for k, label in enumerate(used[used != staying].tolist()):
+        block = system.block_of(runs.labels.original(label))
+        values = {argument.name: argument.value for argument in block.arguments}
+        for one in system.rules[block.rule].parameters:
+            if one.probabilities:
+                common = math.lcm(*(part.denominator for _, part in one.probabilities))
+                odds[k] *= int(dict(one.probabilities)[values[one.name]] * common)
+    return np.asarray(np.array(odds, np.int64 if max(odds) <= COARSE else object)[places])
 
 
 def _demand_whole(rules: list[Rule], chosen: Int32Array, sizes: Int64Array) -> None:
@@ -108,7 +152,7 @@ def _demand_whole(rules: list[Rule], chosen: Int32Array, sizes: Int64Array) -> N
     for k, rule in enumerate(rules):
         for parameter in rule.parameters:
             if parameter.drawn:
-                wanted[k] *= parameter.type.size
+                wanted[k] *= len(parameter.probabilities) or parameter.type.size
     lacking = np.flatnonzero(sizes != wanted[chosen])
     if lacking.size:
         rule = rules[chosen[lacking[0]]]

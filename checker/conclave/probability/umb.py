@@ -7,8 +7,10 @@ from __future__ import annotations
 
 import io
 import json
+import re
 import tarfile
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
+from itertools import chain, count
 from typing import Any
 
 import numpy as np
@@ -18,6 +20,8 @@ from conclave.liveness.graph import BoolArray, Int64Array
 from conclave.probability.process import Steps
 
 _DOUBLE, _BOOL = {"type": "double", "size": 64}, {"type": "bool", "size": 1}
+_KEYWORDS = {"true", "false", "min", "max", "multi", "quantile"}
+"""What Storm's formulas do not take as a name."""
 
 
 def umb_archive(steps: Steps, initial: Int64Array, goal: BoolArray, weights: Mapping[str, NDArray[Any]]) -> bytes:
@@ -31,11 +35,14 @@ def umb_archive(steps: Steps, initial: Int64Array, goal: BoolArray, weights: Map
     targets, choice = steps.targets[order], choice[order]
     first = np.flatnonzero(np.append(True, (choice[1:] != choice[:-1]) | (targets[1:] != targets[:-1])))
     sizes = np.diff(steps.branches)
-    probability = np.diff(np.append(first, targets.size)) / sizes[choice[first]]
+    odds = np.ones(targets.size, np.int64) if steps.odds is None else steps.odds
+    parts = (odds / np.repeat(steps.totals, sizes)).astype(np.float64)
+    probability = (np.add.reduceat(odds[order], first) / steps.totals[choice[first]]).astype(np.float64)
+    names = reward_names(weights)
     starts = np.zeros(steps.states, np.bool_)
     starts[initial] = True
     files: dict[str, bytes] = {
-        "index.json": json.dumps(_index(steps, initial.size, first.size, list(weights))).encode(),
+        "index.json": json.dumps(_index(steps, initial.size, first.size, list(names.values()))).encode(),
         "state-to-choices.bin": steps.choices.astype("<u8").tobytes(),
         "state-is-initial.bin": _bits(starts),
         "choice-to-branches.bin": np.searchsorted(choice[first], np.arange(sizes.size + 1)).astype("<u8").tobytes(),
@@ -44,8 +51,8 @@ def umb_archive(steps: Steps, initial: Int64Array, goal: BoolArray, weights: Map
         "annotations/aps/goal/states/values.bin": _bits(goal),
     }
     for what, of_transitions in weights.items():
-        mean = np.add.reduceat(steps.weights(of_transitions).astype(np.float64), steps.branches[:-1]) / sizes
-        files[f"annotations/rewards/{what}/choices/values.bin"] = mean.astype("<f8").tobytes()
+        mean = np.add.reduceat(steps.weights(of_transitions) * parts, steps.branches[:-1])
+        files[f"annotations/rewards/{names[what]}/choices/values.bin"] = mean.astype("<f8").tobytes()
     target = io.BytesIO()
     with tarfile.open(fileobj=target, mode="w") as archive:
         for name, data in files.items():
@@ -53,6 +60,16 @@ def umb_archive(steps: Steps, initial: Int64Array, goal: BoolArray, weights: Map
             entry.size = len(data)
             archive.addfile(entry, io.BytesIO(data))
     return target.getvalue()
+
+
+def reward_names(counters: Iterable[str]) -> dict[str, str]:
+    """By counter, a name that is one of a folder in the archive, and that a formula may have."""
+    found: dict[str, str] = {}
+    for what in counters:
+        name = re.sub(r"[^a-z0-9_]+", "_", what.lower())[:40].strip("_")
+        name = name if name[:1].isalpha() and name not in _KEYWORDS else f"count_{name}".rstrip("_")
+        found[what] = next(one for one in chain([name], (f"{name}_{k}" for k in count(2))) if one not in found.values())
+    return found
 
 
 def _index(steps: Steps, initial: int, branches: int, rewards: list[str]) -> dict[str, Any]:

@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 from conclave.reports.markup import NOTHING, Markup, element, join
-from conclave.reports.quantity_words import rows_of
-from conclave.runs.chances import Chances, Distribution
+from conclave.reports.quantity_words import count_words, rows_of
+from conclave.runs.chances import Chances, Distribution, percent, rounded
 
 WIDTH, HEIGHT, MARGIN = 480, 140, 36
 MOST_BARS = 60
@@ -22,17 +22,19 @@ def distribution_svg(distribution: Distribution) -> Markup:
     """A bar for each number of rounds: which part of all runs is over by then. Where schedulers differ, up to two."""
     worst, best = distribution.worst, distribution.best
     step = -(-len(worst) // MOST_BARS)
-    shown = range(step, len(worst), step)
+    shown = [(k, worst[k], best[k]) for k in range(step, len(worst), step)]
+    if (distribution.quantile or 0) >= len(worst):
+        shown = list(distribution.marks)
     width = WIDTH / max(len(shown), 1)
     bars: list[Markup] = []
-    for place, k in enumerate(shown):
+    for place, (k, least, most) in enumerate(shown):
         left = MARGIN + place * width
-        low, high = f"{float(worst[k]):.2%}", f"{float(best[k]):.2%}"
+        low, high = f"{percent(least)}%", f"{percent(most)}%"
         words = low if low == high else f"{low} to {high}"
-        title = element("title", f"at most {k} {distribution.what}: {words}")
-        bars.append(element("g", title, _bar(left, width, float(best[k]), "soft"), _bar(left, width, float(worst[k]))))
-        if place % max(len(shown) // 10, 1) == 0:
-            bars.append(_text(left + width / 2, HEIGHT + 24, k, "middle"))
+        title = element("title", f"at most {count_words(k)} {distribution.what}: {words}")
+        bars.append(element("g", title, _bar(left, width, float(most), "soft"), _bar(left, width, float(least))))
+        if place % max(len(shown) // (10 if shown[-1][0] < 10**4 else 4), 1) == 0:
+            bars.append(_text(left + width / 2, HEIGHT + 24, rounded(k), "middle"))
     lines = [
         element("path", d=f"M{MARGIN} {10 + HEIGHT * (1 - part):.0f}h{WIDTH}", stroke="var(--line)", stroke_width=0.5)
         for part in (0, 0.5, 1)

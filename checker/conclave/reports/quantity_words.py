@@ -2,8 +2,13 @@
 
 from __future__ import annotations
 
-from conclave.runs.chances import Average, Chances, Value
+from decimal import ROUND_CEILING
+
+from conclave.runs.chances import Average, Chances, Value, in_full, rounded
 from conclave.runs.verdict import Bound, Cost
+
+MOST_DIGITS = 15
+"""Of a number that is written out."""
 
 
 def cost_words(cost: Cost) -> str:
@@ -63,7 +68,7 @@ def _probability(chances: Chances) -> str:
 def _average(average: Average) -> str:
     least, most = average.least, average.most
     if most is None:
-        return f"{_number(least)} expected at least; no maximum: a scheduler can delay the end as long as it likes"
+        return f"{_number(least)} expected at least; no maximum: {average.why_no_most}"
     if str(least) == str(most):
         to_digits = "" if least.is_exact else ", up to rounding"
         return f"{_number(least)} expected, under every scheduler{to_digits}"
@@ -72,5 +77,12 @@ def _average(average: Average) -> str:
 
 def _number(value: Value) -> str:
     """``16``, ``2.667 (8/3)``, or ``≈2.666666667`` where no fraction is known."""
-    is_plain = not value.is_exact or value.low.denominator == 1
-    return str(value) if is_plain else f"{float(value.low):.4g} ({value})"
+    whole = str(value)
+    if not value.is_exact or (value.low.denominator == 1 and len(whole) <= MOST_DIGITS):
+        return whole
+    return f"{rounded(value.low)} ({whole})" if len(whole) <= 2 * MOST_DIGITS else rounded(value.low)
+
+
+def count_words(number: int) -> str:
+    """A whole number; one that is long is rounded up."""
+    return in_full(number) if number < 10**MOST_DIGITS else rounded(number, 4, ROUND_CEILING)

@@ -67,7 +67,7 @@ class Interpreter:
         for rule in self.model.rules if rules is None else rules:
             ranges = self._arguments.get(rule.name)
             if ranges is None:
-                ranges = [[Argument(p.name, p.type, v) for v in p.type.values()] for p in rule.parameters]
+                ranges = [[Argument(p.name, p.type, v) for v in p.values()] for p in rule.parameters]
                 self._arguments[rule.name] = ranges
             if rule.network is None:
                 for chosen in product(*ranges):

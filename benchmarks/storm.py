@@ -1,0 +1,148 @@
+"""Probabilities beside Storm: ``python -m benchmarks.storm``, if ``stormpy`` 2 is installed.
+
+Seeded processes with rare branches, choices and cycles inside of cycles must have the values of Storm's exact mode.
+Times are those of the processor, from a finished process to its values.
+"""
+
+from __future__ import annotations
+
+import argparse
+import sys
+import tempfile
+import time
+from collections.abc import Callable
+from fractions import Fraction
+from importlib.util import find_spec
+from pathlib import Path
+from random import Random
+from typing import Any, TypeVar
+
+import numpy as np
+
+from conclave.checking.chances import chances_of
+from conclave.liveness.fairness import Fairness
+from conclave.liveness.run_graph import RunGraph
+from conclave.models.randomized import Randomized
+from conclave.probability.chances import Prospect
+from conclave.probability.process import Steps
+from conclave.runs.request import Request
+from conclave.search.exploration import explore
+
+T = TypeVar("T")
+
+Table = list[list[dict[int, int]]]
+"""For each state its choices: by target, the odds. State 0 is the goal, and runs begin in the last state."""
+
+WHOLE = 10**12
+
+
+def random_process(seed: int) -> Table:
+    """Each choice may lead a little nearer to the goal, and mostly leads back. In odd seeds, state 1 is a trap."""
+    rng = Random(seed)
+    size, table = rng.randint(3, 40), [[{0: 1}]] + [[{1: 1}]] * (seed % 2)
+    for state in range(len(table), size):
+        choices = []
+        for _ in range(rng.choice([1, 1, 2, 3])):
+            odds = {rng.randrange(max(state - 3, 0), state): 10 ** rng.randint(0, 11)}
+            for target in rng.sample(range(state, size), min(2, size - state)):
+                odds[target] = 10 ** rng.randint(0, 11)
+            odds[max(odds)] += WHOLE - sum(odds.values())
+            choices.append(odds)
+        table.append(choices)
+    return table
+
+
+def in_a_row(length: int) -> Table:
+    """So many heartbeats in a row are lost, each once in 100 times."""
+    return [[{0: 1}], *([{state - 1: 1, length: 99}] for state in range(1, length + 1))]
+
+
+def _has_trap(table: Table) -> bool:
+    return table[1] == [{1: 1}]
+
+
+def by_conclave(table: Table) -> list[Fraction]:
+    """The least and the most of the probability if there is a trap, else of the expected steps."""
+    choices = [choice for own in table for choice in own]
+    targets = np.array([target for choice in choices for target in choice], np.uint32)
+    odds = np.array([part for choice in choices for part in choice.values()], object)
+    offsets = np.cumsum([0, *map(len, table)]), np.cumsum([0, *map(len, choices)])
+    steps = Steps(*offsets, targets, np.full(len(choices), -1), np.arange(targets.size), odds=odds)
+    prospect = Prospect(steps, Fairness.none(0), np.array([len(table) - 1]), np.arange(len(table)) == 0)
+    if _has_trap(table):
+        return [value.low for value in prospect.probability()]
+    average, _ = prospect.average("steps", np.ones(targets.size, np.uint32))
+    return [value.low for value in (average.least, average.most) if value is not None]
+
+
+def in_storm(table: Table) -> Any:
+    """The same as a model of Storm with exact numbers."""
+    import stormpy
+
+    lines = ["mdp", "module process", f"s: [0..{len(table) - 1}] init {len(table) - 1};"]
+    for state, own in enumerate(table):
+        for choice in own:
+            ways = (f"{part}/{sum(choice.values())}: (s'={target})" for target, part in choice.items())
+            lines.append(f"[] s={state} -> {' + '.join(ways)};")
+    lines += ["endmodule", 'label "goal" = s=0;', "rewards true: 1; endrewards"]
+    with tempfile.TemporaryDirectory() as folder:
+        (file := Path(folder) / "process.prism").write_text("\n".join(lines))
+        return stormpy.build_model[stormpy.Rational](stormpy.parse_prism_program(str(file)))
+
+
+def by_storm(model: Any, questions: list[str]) -> list[Any]:
+    """The values in the first initial state."""
+    import stormpy
+
+    start = next(iter(model.initial_states))
+    formulas = stormpy.parse_properties(";".join(f'{question}=? [F "goal"]' for question in questions))
+    return [stormpy.model_checking(model, formula).get_value(start) for formula in formulas]
+
+
+def _timed(work: Callable[[], T]) -> tuple[T, float]:
+    started = time.process_time()
+    return work(), time.process_time() - started
+
+
+def compared(table: Table) -> tuple[float, float]:
+    """The seconds of Conclave and of Storm; raises ``AssertionError`` if their values differ."""
+    model, questions = in_storm(table), ["Pmin", "Pmax"] if _has_trap(table) else ["Rmin", "Rmax"]
+    ours, our_time = _timed(lambda: by_conclave(table))
+    theirs, their_time = _timed(lambda: by_storm(model, questions))
+    assert ours == [Fraction(str(value)) for value in theirs], table
+    return our_time, their_time
+
+
+def _of_a_large_graph() -> tuple[float, float]:
+    import stormpy
+
+    runs = RunGraph(explore(Request(Randomized(n=4))))
+    with tempfile.TemporaryDirectory() as folder:
+        file = Path(folder) / "randomized.umb"
+        chances_of(runs, umb=file)
+        model = stormpy.build_model_from_umb(str(file))
+    questions = ["Pmin", "Pmax", *(f'R{{"{what}"}}{end}' for what in ("rounds", "messages") for end in ("min", "max"))]
+    return _timed(lambda: chances_of(runs))[1], _timed(lambda: by_storm(model, questions))[1]
+
+
+def main() -> None:
+    """Print the table."""
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--processes", type=int, default=300, help="how many seeded processes (default: 300)")
+    count = parser.parse_args().processes
+    if find_spec("stormpy") is None:
+        print("skipped: pip install stormpy")
+        return
+    sys.set_int_max_str_digits(0)
+    compared(in_a_row(2))  # loads both
+    rows = {f"{length} losses in a row, exact": compared(in_a_row(length)) for length in (4, 10, 100)}
+    ours, theirs = zip(*(compared(random_process(seed)) for seed in range(count)), strict=True)
+    rows[f"{count} seeded processes, exact"] = sum(ours), sum(theirs)
+    rows["`randomized n=4`, six values; Storm in floating point"] = _of_a_large_graph()
+    print("| process | Conclave | Storm |\n| --- | ---: | ---: |")
+    for name, (our_time, their_time) in rows.items():
+        print(f"| {name} | {our_time:.3f} s | {their_time:.3f} s |")
+
+
+if __name__ == "__main__":
+    main()
