@@ -122,3 +122,18 @@ def test_too_little_memory_is_no_verdict() -> None:
 def test_a_small_run_does_not_import_the_library() -> None:
     code = "import sys, conclave; conclave.check('bully', n=2); print('oxidd' in sys.modules)"
     assert subprocess.check_output([sys.executable, "-c", code], text=True).strip() == "False"
+
+
+def test_a_suite_expects_its_verdicts(tmp_path, capsys) -> None:
+    from conclave.command.main import main
+
+    file = tmp_path / "two.toml"
+    text = 'model = "bully"\n[[configuration]]\nengine = "bdd"\nparameters = { n = 2, crashes = 1 }\n'
+    file.write_text(text + 'expect = { recovery = "violated" }\n')
+    assert main(["check", str(file)]) == 1
+    assert "recovery: expected violated, found holds" in capsys.readouterr().out
+    assert main(["check", str(file), "--record"]) == 0
+    assert main(["check", str(file)]) == 0
+    assert "states =" not in file.read_text()
+    file.write_text(text + "states = 27\n")
+    assert main(["check", str(file)]) == 2

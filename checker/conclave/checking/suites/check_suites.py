@@ -17,7 +17,7 @@ from conclave.base.deadline import uninterrupted
 from conclave.base.errors import ConclaveError, ModelMistake, Position, UsageError
 from conclave.base.parent import end_with_parent
 from conclave.base.sent_files import as_sent
-from conclave.checking.engine import ask
+from conclave.checking.engine import EXPLORER, ask
 from conclave.checking.find_model import files_read, find_model
 from conclave.checking.suites.compare import Checked, compare, compare_opinions
 from conclave.checking.suites.suite import UNTIL, Configuration
@@ -70,7 +70,7 @@ def check_one(configuration: Configuration, plan: Plan) -> Checked:
             },
             has_company=True,
         )
-        run = ask(request)
+        run = ask(request if configuration.engine == EXPLORER else replace(request, options={}), configuration.engine)
         checked = compare(configuration, run, plan.properties)
         if not plan.engines or checked.interrupted:
             return checked

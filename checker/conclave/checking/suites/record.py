@@ -15,6 +15,7 @@ import tomlkit
 
 from conclave.base.errors import UsageError
 from conclave.base.replace_file import replace_file
+from conclave.checking.engine import EXPLORER
 from conclave.checking.suites.compare import (
     Checked,
     bounds_of,
@@ -104,7 +105,7 @@ def _question(configuration: Configuration | None) -> Any:
     """What a configuration asks; the rest of it says what is expected."""
     if configuration is None:
         return None
-    return configuration.model, configuration.parameters, (configuration.chances or {}).get(UNTIL)
+    return configuration.model, configuration.parameters, configuration.engine, (configuration.chances or {}).get(UNTIL)
 
 
 def _change(document: Any, checked: Sequence[Checked], configurations: Collection[Configuration]) -> None:
@@ -134,7 +135,10 @@ def _change(document: Any, checked: Sequence[Checked], configurations: Collectio
 def _complete(one: Checked) -> Run | None:
     """The run, if all of it may be recorded."""
     run = one.run
-    return run if run is not None and run.figures is not None and run.figures.complete and not one.interrupted else None
+    if run is None or one.interrupted:
+        return None
+    is_complete = run.figures.complete if run.figures is not None else one.configuration.engine != EXPLORER
+    return run if is_complete else None
 
 
 def _changes(one: Checked) -> Iterator[tuple[Place, Any, Any]]:

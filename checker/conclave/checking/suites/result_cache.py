@@ -15,7 +15,7 @@ import sys
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 from functools import cache
-from importlib.metadata import requires, version
+from importlib.metadata import PackageNotFoundError, requires, version
 from pathlib import Path
 
 from conclave.base.cache import cache_directory, cache_places, keep, read_kept
@@ -64,6 +64,7 @@ def _place(configuration: Configuration, plan: Plan) -> Path | None:
         sorted(configuration.parameters.items()),
         configuration.bounds is not None,
         None if configuration.chances is None else configuration.chances.get(UNTIL, ""),
+        configuration.engine,
         plan.properties,
         plan.engines,
     )
@@ -86,7 +87,10 @@ def _files(model: str) -> tuple[Path, ...] | None:
 def _checker() -> str:
     """Tells this checker, with Python and the libraries that it uses, from any other."""
     needed = [one for one in requires("conclave") or () if "extra ==" not in one]
-    libraries = [f"{name} {version(name)}" for name in (re.split(r"[^\w.-]", one)[0] for one in needed)]
+    libraries = []
+    for name in (re.split(r"[^\w.-]", one)[0] for one in needed):
+        with contextlib.suppress(PackageNotFoundError):  # one that this platform has no wheel of
+            libraries.append(f"{name} {version(name)}")
     return f"{sys.version} {sys.flags.optimize} {libraries} {_digest(checker_files())}"
 
 

@@ -12,6 +12,7 @@ A suite is a TOML file::
     because = { uniqueness = "…" }        # why; an empty reason fails until it is filled in
     never = ["trust_again"]               # rules that are expected never to be enabled
     large = true                          # only on request
+    engine = "bdd"                        # where the states are too many to be listed; there are no sizes then
     properties = ["uniqueness"]           # those that were checked: one that is lost is a difference
     states = 150                          # recorded sizes; --record writes them, and all else that is found
     counterexamples = { uniqueness = 9 }  # recorded lengths of shortest counterexamples
@@ -49,6 +50,7 @@ _KEYS = {
     "never",
     "properties",
     "large",
+    "engine",
     "vacuous",
     "counterexamples",
     "bounds",
@@ -80,6 +82,7 @@ class Configuration:
     """The recorded probability and averages; under ``UNTIL`` what is to come, if no leader; None if nobody asks."""
     properties: tuple[str, ...] = ()
     """Those that were checked when it was recorded."""
+    engine: str = "explorer"
 
     @property
     def line(self) -> int:
@@ -199,7 +202,18 @@ def _configuration(path: Path, index: int, model: str, entry: Any, vacuous: Sequ
         _bounds(entry, place),
         {key: str(value) for key, value in table_in(entry, "chances", place).items()} if "chances" in entry else None,
         tuple(map(plain, names(entry, "properties", place))),
+        _engine(entry, place),
     )
+
+
+def _engine(entry: dict[str, Any], place: str) -> str:
+    engine = text(entry.get("engine", "explorer"), "engine", place)
+    if engine not in ("explorer", "bdd"):
+        raise UsageError(f'{place}: engine = {engine!r}; a suite takes "explorer" or "bdd"')
+    counted = sorted(entry.keys() & {*SIZES, "never", "bounds", "chances"})
+    if engine != "explorer" and counted:
+        raise UsageError(f"{place}: only the explorer finds {', '.join(counted)}; remove that, or engine = {engine!r}")
+    return engine
 
 
 def _bounds(entry: dict[str, Any], place: str) -> dict[str, list[int | str]] | None:
