@@ -69,6 +69,19 @@ def test_the_front_end_and_the_compiler_have_no_circles_of_imports() -> None:
     TopologicalSorter(needs).prepare()
 
 
+def test_proofs_for_every_n_read_the_core_language_alone() -> None:
+    for path in sorted(PACKAGE.glob("every_n/**/*.py")):
+        assert not re.search(r"^\s*(import ast\b|from ast )|\.syntax\b|\.tree\b", path.read_text(), re.M), path.name
+
+
+def test_the_stages_of_a_proof_import_one_way() -> None:
+    stages = ("translation", "invariants", "validation", "termination")
+    for k, stage in enumerate(stages):
+        later = tuple(f"every_n.{one}." for one in stages[k + 1 :])
+        for path in sorted(PACKAGE.glob(f"every_n/{stage}/*.py")):
+            assert [name for _, name in imports_of(path) if name.startswith(later)] == [], path.name
+
+
 def test_the_map_has_the_layers_in_their_order() -> None:
     table = MAP.partition("## Packages")[2].partition("\n## ")[0]
     rows = re.findall(r"^\| `([^`]+)`", table, re.M)

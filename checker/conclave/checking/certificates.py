@@ -90,6 +90,7 @@ def check_certificate(
     from conclave.smt.certificate import origin_in
     from conclave.smt.certificate_check import verify
     from conclave.smt.limits import Limits
+    from conclave.smt.solvers import session
 
     try:
         text = path.read_text(encoding="utf-8")
@@ -101,9 +102,10 @@ def check_certificate(
 
         origin = origin_in(text, title)
         model, one = _subject(origin, name or origin.model)
-        if one is NO_MODEL_ERROR or one.scope is not Scope.ALWAYS:
+        if one is NO_MODEL_ERROR or one.scope is not Scope.ALWAYS or not one.is_plain:
             raise UsageError(f"no certificate for every number of nodes is about {one.name}")
-        return origin, Prover(model).check(text, one.function, Limits(seconds))
+        with session():
+            return origin, Prover(model).check(text, one.function, Limits(seconds))
     if text.startswith(ENDING):
         from conclave.every_n.termination.prover import Termination
 
@@ -111,10 +113,11 @@ def check_certificate(
         model = _model(origin, name or origin.model)
         chosen = choose(model, [origin.property])
         about: list[Property | TemporalProperty] = [
-            *chosen.states,
+            *(one for one in chosen.states if one.is_plain),
             *(claimed for claimed, _ in chosen.temporal),
         ] or _no_property_of("runs", origin)
-        return origin, Termination(model).check(text, about[0], Limits(seconds))
+        with session():
+            return origin, Termination(model).check(text, about[0], Limits(seconds))
     if text.startswith(DIAGRAM_TITLE):
         demand_diagrams()
         from conclave.checking.diagram_verdicts import checked_certificate

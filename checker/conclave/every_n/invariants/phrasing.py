@@ -9,8 +9,7 @@ import z3
 from conclave.every_n.invariants.patterns import is_plain
 from conclave.every_n.translation.changes import mentions
 from conclave.every_n.translation.majorities import told_of_most
-from conclave.every_n.translation.signature import Kind, Term, has_quantifier, opened
-from conclave.every_n.translation.steps import conjuncts
+from conclave.every_n.translation.signature import Kind, Term, conjuncts, has_quantifier, opened
 
 FEW = 3
 """A case is written out for each value of a type of numbers that has two at least, and no more than these."""

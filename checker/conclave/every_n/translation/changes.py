@@ -8,7 +8,7 @@ from dataclasses import dataclass
 import z3
 
 from conclave.base.errors import Position
-from conclave.every_n.translation.signature import Leaf, Term, known, within
+from conclave.every_n.translation.signature import TRUE, Leaf, Term, known, within
 
 Keys = tuple[Term, ...]
 
@@ -25,7 +25,7 @@ class Round:
 class Write:
     """``value`` is written at ``keys`` if ``condition`` is true, in every round of some loops at once.
 
-    position: the statement that does so.
+    position: the statement that does so. enabled: what the step has demanded before.
     """
 
     condition: Term
@@ -33,6 +33,7 @@ class Write:
     value: Term
     rounds: tuple[Round, ...] = ()
     position: Position | None = None
+    enabled: Term = TRUE
 
     def at(self, keys: Keys) -> tuple[Term, Term]:
         """Whether it writes at ``keys``, and what."""

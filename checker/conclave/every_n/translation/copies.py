@@ -2,21 +2,17 @@
 
 from __future__ import annotations
 
-import ast
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from itertools import product
 from math import prod
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import z3
 
-from conclave.every_n.translation.changes import Write, value_after
-from conclave.every_n.translation.signature import COPIES, FALSE, TRUE, Kind, Leaf, Term
-
-if TYPE_CHECKING:
-    from conclave.every_n.translation.expressions import Expressions
-    from conclave.every_n.translation.places import Elements, Frame
+from conclave.every_n.translation.changes import Write, mentions, value_after
+from conclave.every_n.translation.records import AnyKind
+from conclave.every_n.translation.signature import COPIES, FALSE, TRUE, Kind, Leaf, Term, conjuncts, known
 
 FEW = 16
 """So many different messages are counted one by one."""
@@ -51,55 +47,36 @@ def nothing(leaf: Leaf) -> Term:
     return z3.IntVal(0) if leaf.value is COPIES else FALSE
 
 
-def number_of_copies(execution: Expressions, made: ast.GeneratorExp, over: Elements, frame: Frame) -> Term | None:
-    """How many messages of a link ``sum(kind == Kind.ANSWER for kind in self.net.between(i, j))`` tells.
+def number_of_copies(
+    kind: AnyKind, copies: Callable[[Any], Term], parts: Sequence[Term], is_meant: Term
+) -> Term | None:
+    """How many messages of a link meet a condition on their ``parts``; None where that cannot be said.
 
-    None where that cannot be said. Messages with few values are counted one by one; of others only those are that equal
-    one.
+    Messages with few values are counted one by one; of others only those are that equal one.
     """
-    one = made.generators[0]
-    if over.copies is None or len(made.generators) > 1 or not isinstance(one.target, ast.Name):
+    members = [_members(one) for one in kind.parts]
+    if 0 < prod(map(len, members)) <= FEW:
+        cases = [(z3.substitute(is_meant, *zip(parts, one, strict=True)), kind.value(one)) for one in product(*members)]
+        return z3.simplify(z3.Sum([z3.If(condition, copies(one), 0) for condition, one in cases]))
+    told: dict[int, Term] = {}
+    rest = []
+    for condition in conjuncts(is_meant):
+        sides = (condition.children(), condition.children()[::-1]) if z3.is_eq(condition) else ()
+        values = [(k, b) for a, b in sides for k, part in enumerate(parts) if a.eq(part) and k not in told]
+        if values and not any(mentions(values[0][1], part) for part in parts):
+            told[values[0][0]] = values[0][1]
+        else:
+            rest.append(condition)
+    if len(told) < len(parts):
         return None
-    name, names = one.target.id, frame.names
-    messages = _all_of(over)
-    if messages is None:
-        other = None if one.ifs else _equal_to(made.elt, name)
-        return None if other is None else over.copies(execution.value(other, frame))
-    found = []
-    for message in messages:
-        frame.names = {**names, name: message}
-        is_meant = z3.And([execution.truth(part, frame) for part in (*one.ifs, made.elt)])
-        found.append(z3.If(is_meant, over.copies(message), 0))
-    frame.names = names
-    return z3.simplify(z3.Sum(found))
+    found = copies(kind.value([told[k] for k in range(len(parts))]))
+    besides = z3.substitute(z3.And(rest), *((parts[k], value) for k, value in told.items()))
+    return found if known(besides) is True else z3.If(besides, found, 0)
 
 
-def number_of_all(over: Elements) -> Term | None:
-    """How many messages are on a link; None where that cannot be said."""
-    messages = _all_of(over)
-    return None if messages is None or over.copies is None else z3.Sum([over.copies(one) for one in messages])
-
-
-def _all_of(over: Elements) -> list[Any] | None:
-    """All messages that there are, if these are few."""
-    kinds = over.kind.parts
-    if any(kind.low is not None for kind in kinds) or prod(len(_members(kind)) for kind in kinds) > FEW:
-        return None
-    return [over.kind.value(parts) for parts in product(*map(_members, kinds))]
-
-
-def _equal_to(condition: ast.expr, name: str) -> ast.expr | None:
-    """What a name has to be equal to; None where a condition says something else."""
-    if not isinstance(condition, ast.Compare) or len(condition.ops) > 1 or not isinstance(condition.ops[0], ast.Eq):
-        return None
-    sides = [condition.left, condition.comparators[0]]
-    others = [side for side in sides if name not in {one.id for one in ast.walk(side) if isinstance(one, ast.Name)}]
-    is_named = any(isinstance(side, ast.Name) and side.id == name for side in sides)
-    return others[0] if is_named and len(others) == 1 else None
-
-
-def _members(kind: Kind) -> list[Any]:
-    """All values of a type that is no number."""
+def _members(kind: Kind) -> list[Term]:
+    """All values of a truth value or an Enum; none for other types."""
     if kind.sort == z3.BoolSort():
         return [FALSE, TRUE]
-    return [kind.sort.constructor(k)() for k in range(kind.sort.num_constructors())]
+    is_enum = kind.sort.kind() == z3.Z3_DATATYPE_SORT
+    return [kind.sort.constructor(k)() for k in range(kind.sort.num_constructors())] if is_enum else []

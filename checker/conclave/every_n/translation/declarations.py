@@ -9,16 +9,19 @@ from typing import Any
 import z3
 
 from conclave.base.errors import ModelMistake, UsageError
+from conclave.every_n.translation.changes import mentions
 from conclave.every_n.translation.execution import Execution
-from conclave.every_n.translation.places import REMEDY, ForEach
+from conclave.every_n.translation.kinds import bound, declared_value
+from conclave.every_n.translation.places import REMEDY, ForEach, Listed
 from conclave.every_n.translation.records import AnyKind
-from conclave.every_n.translation.signature import BOOL, COPIES, Kind, Leaf, as_term, is_term
+from conclave.every_n.translation.signature import BOOL, COPIES, NOBODY, Kind, Leaf, as_term, is_term
 from conclave.every_n.translation.vocabulary import Variable, Vocabulary
 from conclave.language import domains
 from conclave.language.domains import Domain, Initial
 from conclave.language.model import Model
 from conclave.language.network import Network
 from conclave.language.party_crashes import party_variables
+from conclave.language.sizes import parts_of
 
 UNTOLD = object()
 """What a variable starts with that may start with several values, or of which nothing is said for every n."""
@@ -30,12 +33,25 @@ def vocabulary_of(model: Model, counts_messages: bool = False) -> Vocabulary:
     if "n" not in model.declared_parameters or not hasattr(type(model), "Node"):
         raise UsageError(f"{name} has no parameter n: --engine every-n does not apply to it")
     found = Vocabulary(type(model), model.parameters, counts_messages=counts_messages)
+    found.forgetting_nothing = {f"self.{name}" for name, one in model.networks.items() if one.forgets_nothing}
+    nodes: Any = type(model).Node  # type: ignore[attr-defined]
+    if type(nodes) is not domains.Range:
+        raise UsageError(f"the nodes of {name} are no Range: --engine every-n needs Node = Range(n)")
+    Execution(found).kind(nodes)
     for variable, declared in {**model.declared_variables, **_of_parties(found, model)}.items():
         try:
             found.variables[variable] = variable_of(Execution(found), variable, declared)
         except ModelMistake as mistake:
+            if any(timer.variable == variable for timer in model._timers):  # time would pass otherwise without it
+                raise
             found.variables[variable] = mistake
     return found
+
+
+def _depends_on_n(execution: Execution, argument: Any) -> bool:
+    """Whether an argument of a declaration may be another for another n."""
+    found = declared_value(execution, argument)
+    return isinstance(found, Initial) or (is_term(found) and not z3.is_int_value(z3.simplify(found)))
 
 
 def _of_parties(vocabulary: Vocabulary, model: Model) -> dict[str, Domain[Any]]:
@@ -45,11 +61,16 @@ def _of_parties(vocabulary: Vocabulary, model: Model) -> dict[str, Domain[Any]]:
     execution = Execution(vocabulary)
     first = end = execution.kind(vocabulary.cls.Node).high
     for party in model.declared_parties.values():
-        low, end = end, z3.simplify(end + execution.bound(party.count, party))
+        if _depends_on_n(execution, party.crashes) or _depends_on_n(execution, party.restarts):
+            problem = (
+                f"how often {party.title} may crash or restart depends on n, which cannot be translated for every n"
+            )
+            raise ModelMistake(problem, REMEDY, party.position)
+        low, end = end, z3.simplify(end + bound(execution, party.count, party))
         vocabulary.declared[id(party)] = Kind(party.title, z3.IntSort(), low, end, is_party=True)
     everybody = domains.Range(first, end)
     vocabulary.parties = Kind("party", z3.IntSort(), first, end, is_party=True)
-    vocabulary.declared[id(everybody)] = vocabulary.parties
+    vocabulary.declare(everybody, vocabulary.parties)
     of = {name: (kind, start) for name, kind, start in party_variables(model)}
     if not of:
         return {}
@@ -80,15 +101,16 @@ def variable_of(execution: Execution, name: str, declared: Domain[Any]) -> Varia
     name = f"self.{name}"
     whole = declared
     if isinstance(declared, Network):
-        for bound in (declared.order, declared.losses, declared.duplicates):
-            if is_term(found := execution.declared_value(bound)) or isinstance(found, Initial):
+        for fault in (declared.order, declared.losses, declared.duplicates):
+            if _depends_on_n(execution, fault):
                 problem = f"what the links of {name.removeprefix('self.')} may do wrong depends on n, which"
                 raise ModelMistake(f"{problem} cannot be translated for every n", REMEDY, declared.position)
         (node, ends), kind = _ends_of(execution, declared), execution.kind(declared.carries)
-        value = COPIES if execution.vocabulary.counts_messages else BOOL
+        is_counted = execution.vocabulary.counts_messages and name not in execution.vocabulary.forgetting_nothing
+        value = COPIES if is_counted else BOOL
         leaf = Leaf(name, (*node.parts, *node.parts, *kind.parts), value, is_network=True)
         with suppress(ModelMistake):
-            execution.vocabulary.capacities[name] = execution.bound(declared.capacity, declared)
+            execution.vocabulary.capacities[name] = bound(execution, declared.capacity, declared)
         return Variable((leaf,), kind, whole, ends)
     keys: list[Kind] = []
     while isinstance(declared, domains.Map | domains.Variable):
@@ -112,7 +134,7 @@ def _leaves(name: str, keys: Sequence[Kind], kind: AnyKind) -> tuple[Leaf, ...]:
 
 def _queue(execution: Execution, name: str, keys: Sequence[Kind], declared: Any, whole: Domain[Any]) -> Variable:
     """A queue as a function for its length, and others for what is at each place."""
-    kind, end = execution.kind(declared.of), z3.simplify(execution.bound(declared.capacity, declared) + 1)
+    kind, end = execution.kind(declared.of), z3.simplify(bound(execution, declared.capacity, declared) + 1)
     place = execution.vocabulary.declared[id(declared)] = Kind("place", z3.IntSort(), z3.IntVal(0), end)
     length = Leaf(f"{name}.len()", tuple(keys), place, is_length=True)
     return Variable((length, *_leaves(name, [*keys, place], kind)), kind, whole)
@@ -124,17 +146,18 @@ def start_of(vocabulary: Vocabulary, leaf: Leaf) -> Any:
     whole = declared
     while declared.initial is None and isinstance(getattr(declared, "of", None), domains.Map | domains.Variable):
         declared = declared.of  # what is said for the parts alone
-    if isinstance(inner := getattr(declared, "of", None), domains.Set | domains.Fifo) and inner.initial is not None:
+    inner = (part for _, part in parts_of(declared) if part is not declared)
+    if declared.initial is None and any(getattr(part, "initial", None) is not None for part in inner):
         return UNTOLD
     try:
-        value = Execution(vocabulary).declared_value(declared.initial)
+        value = declared_value(Execution(vocabulary), declared.initial)
     except ModelMistake:
         return UNTOLD
     if declared is not whole and isinstance(value, ForEach):
         return UNTOLD
     if value is None:
         return leaf.value.first
-    if isinstance(value, tuple | list):
+    if type(value) in (tuple, list, Listed):
         return _one_by_one(vocabulary, leaf, value)
     told = value.value if isinstance(value, ForEach) else value
     is_for_nodes = not isinstance(value, ForEach) or (leaf.keys and leaf.keys[0] is vocabulary.kind_of_nodes)
@@ -160,6 +183,7 @@ def _fits(value: Any, kind: Kind) -> bool:
     if value is None:
         return kind.optional is not None
     try:
-        return bool(as_term(value).sort() == kind.sort)
+        term = as_term(value)
     except TypeError:
         return False
+    return bool(term.sort() == kind.sort) and (kind.optional is not None or not mentions(term, NOBODY))

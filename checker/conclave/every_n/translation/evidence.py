@@ -9,8 +9,13 @@ from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from typing import Any
 
+import z3
+
 from conclave.base.errors import Position
 from conclave.every_n.translation.signature import Term
+
+ROOM = z3.Int("room")
+"""The capacity of links for which the model gives none."""
 
 
 @dataclass(frozen=True, eq=False)

@@ -1,161 +1,218 @@
-"""Loops over an unknown number of values: all rounds at once, up to the one in which the method returns."""
+"""Loops. One over an unknown number of values runs all its rounds at once, up to the one that leaves it."""
 
 from __future__ import annotations
 
-import ast
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from itertools import groupby
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 import z3
 
-from conclave.base.errors import Position
+from conclave.base.errors import ModelMistake
 from conclave.every_n.translation.changes import Access, Round, Write, mentions, rounds_are_apart, value_after
-from conclave.every_n.translation.expressions import Expressions
-from conclave.every_n.translation.places import Elements, Frame
-from conclave.every_n.translation.records import Fields, OneOf
+from conclave.every_n.translation.frames import Exit, Turn, gathered, unknown, unless
+from conclave.every_n.translation.machine import Machine
+from conclave.every_n.translation.operators import choose, is_plain, is_sequence, term
+from conclave.every_n.translation.places import Elements, Untranslatable
+from conclave.every_n.translation.records import Fields
 from conclave.every_n.translation.ring import distance
 from conclave.every_n.translation.signature import Kind, Leaf, N, Term, is_term, known, within
+from conclave.every_n.translation.statements import store
+from conclave.frontend import core
 from conclave.smt.solvers import check
+
+if TYPE_CHECKING:
+    from conclave.every_n.translation.execution import Execution
 
 EFFORT = 200_000
 """What Z3 may do to see that rounds leave each other alone."""
 
 
-class Loops(Expressions):
-    """Executes loops. Each round must leave alone what others read or write."""
+def loop(run: Execution, node: core.For) -> None:
+    """``for target in over``."""
+    over = run.collection(node.over)
+    if is_sequence(over):
+        breaks = _one_by_one(run, node, over)
+    elif isinstance(over, Elements) and isinstance(over.kind, Kind) and not over.may_repeat:
+        breaks = _in_rounds(run, node, over.kind, over)
+    else:
+        raise Untranslatable(what=f"a loop over {node.over.text}")
+    run.block(node.otherwise)
+    if breaks:
+        run.frame.names = gathered(run, [*breaks, (run.path, run.frame.names)], node) or run.frame.names
+        run.path = z3.simplify(z3.Or(run.path, *(path for path, _ in breaks)))
 
-    def block(self, body: Sequence[ast.stmt], frame: Frame) -> None:
-        """Execute statements until none can be reached any more."""
-        raise NotImplementedError
 
-    def demand(self, condition: Term, position: Position | None = None) -> None:
-        """The step is possible only if a condition is true here, in every round of the loops that are under way."""
-        raise NotImplementedError
+def _turn(run: Execution, node: core.For, value: Any) -> list[Exit]:
+    """Execute the body once; the paths on which it breaks out of the loop."""
+    frame, turn = run.frame, Turn()
+    store(run, node.target, value)
+    frame.turns.append(turn)
+    run.block(node.body)
+    frame.turns.pop()
+    frame.names = gathered(run, [*turn.continues, (run.path, frame.names)], node) or frame.names
+    return turn.breaks
 
-    def _do_for(self, statement: ast.For, frame: Frame) -> None:
-        over, target = self.listed(self.evaluate(statement.iter, frame)), statement.target
-        can_be_told = (isinstance(over, tuple) and not isinstance(over, OneOf)) or (
-            isinstance(over, Elements) and not over.may_repeat
+
+def _one_by_one(run: Execution, node: core.For, values: Sequence[Any]) -> list[Exit]:
+    breaks: list[Exit] = []
+    for value in values:
+        before, returns = run.path, len(run.frame.returns)
+        left = _turn(run, node, value)
+        run.path = unless(before, [*run.frame.returns[returns:], *left])
+        breaks += left
+    return breaks
+
+
+def _in_rounds(run: Execution, node: core.For, kind: Kind, over: Elements) -> list[Exit]:
+    """All rounds of a loop at once. Each must leave alone what others read or write."""
+    frame = run.frame
+    start, path, outside, returns = next(run.vocabulary.numbers), run.path, frame.names, len(frame.returns)
+    variable, value, inside = _round(run, node, kind, over)
+    this, last = Round(variable, inside), None
+    if _may_leave(node.body, is_own=True):
+        if not over.is_in_order:
+            raise Untranslatable(remedy="use any(...), min(...) or max(...)", what="leaving a loop over a set")
+        last = run.anything(variable.sort(), is_told=True)
+        this = Round(variable, z3.And(inside, value <= _at(value, variable, last)))
+    rounds, changed = _Rounds(this, value, over.is_in_order, start), sorted(core.assigned(replace(node, otherwise=())))
+    states, accesses, run.accesses = dict(run.writes), run.accesses, []
+    run.rounds = (*run.rounds, this)
+    frame.names = outside | _carried(run, node, changed, outside)
+    run.branch(node)
+    breaks = _turn(run, node, value)
+    run.rounds, run.path = run.rounds[:-1], path
+    after = _carried(run, node, changed, outside)
+    for names in (frame.names, *(names for _, names in breaks)):
+        for name in (one for one in changed if not isinstance(after[one], ModelMistake)):
+            _check_type(run, after[name], names[name])
+    frame.names = outside | after
+    by_leaf = sorted(run.accesses, key=lambda one: one.leaf.name)
+    for leaf, own in groupby(by_leaf, key=lambda one: one.leaf):
+        _join(run, leaf, list(own), rounds, states.get(leaf.name, ()))
+    run.accesses = accesses + run.accesses
+    if last is None:
+        return []
+    frame.returns[returns:], broken = _leave(run, rounds, last, inside, frame.returns[returns:], breaks)
+    run.path = unless(run.path, [*frame.returns[returns:], *broken])
+    return [(condition, dict(frame.names)) for condition, _ in broken]
+
+
+def _may_leave(body: Sequence[core.Statement], is_own: bool) -> bool:
+    """Whether statements may return; or break, if the loop around them ``is_own``."""
+    return any(
+        isinstance(one, core.Return)
+        or (isinstance(one, core.Break) and is_own)
+        or (isinstance(one, core.If) and _may_leave((*one.then, *one.otherwise), is_own))
+        or (
+            isinstance(one, core.For | core.While)
+            and (_may_leave(one.body, False) or _may_leave(one.otherwise, is_own))
         )
-        if not isinstance(target, ast.Name) or statement.orelse or not can_be_told:
-            frame.refuse(f"a loop over {ast.unparse(statement.iter)}", statement)
-        if isinstance(over, Elements):
-            self._in_rounds(statement, target.id, over, frame)
-            return
-        for value in over:
-            before, returns = self.path, len(frame.returns)
-            frame.names[target.id] = value
-            self.block(statement.body, frame)
-            self.path = _unless_returned(before, frame.returns[returns:])
+        for one in body
+    )
 
-    def _in_rounds(self, statement: ast.For, name: str, over: Elements, frame: Frame) -> None:
-        """All rounds of a loop at once."""
-        if not isinstance(over.kind, Kind):
-            frame.refuse("a loop over records", statement)
-        start, path, outside, returns = next(self.vocabulary.numbers), self.path, frame.names, len(frame.returns)
-        variable, value, inside = self._round(statement, name, over.kind, over, frame)
-        this, last = Round(variable, inside), None
-        if any(isinstance(one, ast.Return) for one in ast.walk(statement)):
-            if not over.is_in_order:
-                frame.refuse("a return out of a loop over a set", statement, "use any(...), min(...) or max(...)")
-            last = self.anything(variable.sort(), is_told=True)
-            this = Round(variable, z3.And(inside, value <= _at(value, variable, last)))
-        rounds = _Rounds(this, value, over.is_in_order, start)
-        states, accesses, self.accesses = dict(self.writes), self.accesses, []
-        carried = [one for one in outside if one in _assigned(statement)]
-        self.rounds = (*self.rounds, this)
-        frame.names = outside | {one: self._unknown(outside[one], statement, frame) for one in carried} | {name: value}
-        self.block(statement.body, frame)
-        self.rounds, self.path = self.rounds[:-1], path
-        for one in carried:  # what stands for its values has the type that it had before the loop
-            self.choose(self.anything(z3.BoolSort()), outside[one], frame.names[one], statement, frame)
-        frame.names = outside | {one: self._unknown(outside[one], statement, frame) for one in carried}
-        by_leaf = sorted(self.accesses, key=lambda one: one.leaf.name)
-        for leaf, own in groupby(by_leaf, key=lambda one: one.leaf):
-            self._join(leaf, list(own), rounds, states.get(leaf.name, ()), statement, frame)
-        self.accesses = accesses + self.accesses
-        if last is not None:
-            self._return(rounds, last, inside, frame, returns)
 
-    def _round(
-        self, statement: ast.For, name: str, kind: Kind, over: Elements, frame: Frame
-    ) -> tuple[Term, Term, Term]:
-        """The variable of a loop, the value that the loop gives a name in its round, and which rounds there are.
+def _round(run: Execution, node: core.For, kind: Kind, over: Elements) -> tuple[Term, Term, Term]:
+    """The variable of a loop, the value that the loop gives its target in that round, and which rounds there are.
 
-        Where k counts steps around the ring, as in (i + k) % n, the variable is the node that they lead to: solvers
-        have terms for nodes, and none for their distances.
-        """
-        node = self.vocabulary.kind_of_nodes
-        start = next((one for one in _starts(statement, name, frame) if self.vocabulary.kind_of(one) is node), None)
-        if start is not None and over.is_in_order and known(z3.And(kind.low >= 0, kind.high <= N)) is True:
-            variable = self.fresh(name, node)
-            steps = distance(start, variable)
-            is_there = variable != start if known(z3.And(kind.low == 1, kind.high == N)) is True else over.holds(steps)
-            return variable, steps, z3.And(node.holds(variable), is_there)
-        variable = self.fresh(name, kind)
-        return variable, variable, over.holds(variable)
+    Where k counts steps around the ring, as in (i + k) % n, the variable is the node that they lead to: solvers
+    have terms for nodes, and none for their distances.
+    """
+    nodes, name = run.vocabulary.kind_of_nodes, node.target.name if isinstance(node.target, core.Local) else "x"
+    starts = (one for one in _starts(run, node, name) if run.vocabulary.kind_of(one) is nodes)
+    start = next((one for one in starts if run.is_certain(nodes.holds(one), is_here=True)), None)
+    is_ring = known(z3.And(nodes.low == 0, nodes.high == N)) is True and over.is_in_order
+    if start is not None and is_ring and known(z3.And(kind.low >= 0, kind.high <= N)) is True:
+        variable = run.fresh(name, nodes)
+        steps = distance(start, variable)
+        is_round = over.is_whole and known(z3.And(kind.low == 1, kind.high == N)) is True
+        return variable, steps, z3.And(nodes.holds(variable), variable != start if is_round else over.holds(steps))
+    variable = run.fresh(name, kind)
+    return variable, variable, over.holds(variable)
 
-    def _unknown(self, value: Any, node: ast.AST, frame: Frame) -> Any:
-        """What a local name may hold that each round of a loop changes."""
+
+def _starts(run: Execution, node: core.For, name: str) -> Iterator[Term]:
+    """What a loop adds its steps to, as in (i + k) % n."""
+    for one in core.walk(node):
+        match one:
+            case core.Binary(_, "%", core.Binary(_, "+", core.Local(_, start), core.Local(_, steps))) if steps == name:
+                if is_term(run.frame.names.get(start)):
+                    yield run.frame.names[start]
+
+
+def _carried(run: Machine, node: core.For, names: Sequence[str], outside: dict[str, Any]) -> dict[str, Any]:
+    """What local names may hold that rounds of a loop change: any value of the type that they had before the loop."""
+    found = unknown(names, "which an earlier round of a loop may have assigned", node)
+    for name in (one for one in names if one in outside):
+        value = outside[name]
         if isinstance(value, Fields):
             kind = value.kind.optional
-            return kind.value([self.anything(part.sort) for part in kind.parts])
-        return self.anything(self.term(value, node, frame).sort())
+            found[name] = kind.value([run.anything(part.sort) for part in kind.parts])
+        elif is_term(value) or (is_plain(value) and not isinstance(value, str)):
+            found[name] = run.anything(term(value).sort())
+    return found
 
-    # What rounds write.
 
-    def _join(
-        self, leaf: Leaf, own: list[Access], rounds: _Rounds, before: Sequence[Write], node: ast.AST, frame: Frame
-    ) -> None:
-        """Let all rounds write to a variable at once."""
-        made: Sequence[Write] = self.writes.get(leaf.name, ())[len(before) :]
-        if rounds_are_apart(rounds.this.variable, own) or _are_apart(leaf, own, rounds, before):
-            made = [replace(one, rounds=(rounds.this, *one.rounds)) for one in made]
-        elif len(own) == 1 and rounds.overwrite(made[0]):
-            made = [self._last(made[0], rounds)]
-        else:
-            problem = f"a loop in which a round reads or overwrites what another one has written to {leaf.title}"
-            frame.refuse(problem, node)
-        self.writes[leaf.name] = (*before, *made)
+def _check_type(run: Machine, carried: Any, value: Any) -> None:
+    if isinstance(value, ModelMistake):
+        raise value
+    choose(run, z3.FreshBool(), carried, value)
 
-    def _last(self, write: Write, rounds: _Rounds) -> Write:
-        """What is left where several rounds write to one place: what the last of them has written."""
-        variable, value = rounds.this.variable, rounds.value
-        is_made = z3.And(rounds.this.inside, write.condition)
-        last = self.anything(variable.sort(), is_told=True)
-        happens = _at(is_made, variable, last)
-        none_later = z3.ForAll([variable], z3.Implies(is_made, value <= _at(value, variable, last)))
-        told = z3.Or(z3.And(happens, none_later), z3.ForAll([variable], z3.Not(is_made)))
-        self.demand_choice(last, self.vocabulary.kinds[str(variable)], told)
-        return replace(write, condition=happens, value=_at(write.value, variable, last))
 
-    # A return out of a loop.
+# What rounds write.
 
-    def _return(self, rounds: _Rounds, last: Term, all_rounds: Term, frame: Frame, first: int) -> None:
-        """Let ``last`` be the round in which the method returns, or the very last one if it does not.
 
-        all_rounds: which there would be without a return. first: the returns from this one on are in the loop.
-        """
-        variable, value = rounds.this.variable, rounds.value
+def _join(run: Machine, leaf: Leaf, own: list[Access], rounds: _Rounds, before: Sequence[Write]) -> None:
+    """Let all rounds write to a variable at once."""
+    made: Sequence[Write] = run.writes.get(leaf.name, ())[len(before) :]
+    if rounds_are_apart(rounds.this.variable, own) or _are_apart(leaf, own, rounds, before):
+        made = [replace(one, rounds=(rounds.this, *one.rounds)) for one in made]
+    elif len(own) == 1 and rounds.overwrite(made[0]):
+        made = [_last(run, made[0], rounds)]
+    else:
+        raise Untranslatable(
+            what=f"a loop in which a round reads or overwrites what another one has written to {leaf.title}"
+        )
+    if made:
+        run.writes[leaf.name] = (*before, *made)
 
-        def at(term: Any) -> Any:
-            return _at(term, variable, last)
 
-        made = frame.returns[first:]
-        returned = z3.simplify(z3.Or([condition for condition, _ in made]))
-        none_before = z3.ForAll([variable], z3.Implies(z3.And(all_rounds, returned), at(value) <= value))
-        goes_on = z3.Implies(all_rounds, z3.And(value <= at(value), z3.Not(returned)))
-        told = z3.Or(z3.And(at(all_rounds), at(returned), none_before), z3.ForAll([variable], goes_on))
-        self.demand_choice(last, self.vocabulary.kinds[str(variable)], told)
-        for name, writes in self.writes.items():
-            self.writes[name] = tuple(
-                _in_one_round(one, variable, returned, at) if one.rounds[:1] == (rounds.this,) else one
-                for one in writes
-            )
-        frame.returns[first:] = [(z3.And(at(all_rounds), at(condition)), at(one)) for condition, one in made]
-        self.path = _unless_returned(self.path, frame.returns[first:])
+def _last(run: Machine, write: Write, rounds: _Rounds) -> Write:
+    """What is left where several rounds write to one place: what the last of them has written."""
+    variable, value = rounds.this.variable, rounds.value
+    is_made = z3.And(rounds.this.inside, write.condition)
+    last = run.anything(variable.sort(), is_told=True)
+    happens = _at(is_made, variable, last)
+    none_later = z3.ForAll([variable], z3.Implies(is_made, value <= _at(value, variable, last)))
+    told = z3.Or(z3.And(happens, none_later), z3.ForAll([variable], z3.Not(is_made)))
+    run.demand_choice(last, run.vocabulary.kinds[str(variable)], told)
+    return replace(write, condition=happens, value=_at(write.value, variable, last))
+
+
+def _leave(
+    run: Machine, rounds: _Rounds, last: Term, all_rounds: Term, returns: Sequence[tuple[Term, Any]], breaks: list[Exit]
+) -> tuple[list[tuple[Term, Any]], list[tuple[Term, Any]]]:
+    """Let ``last`` be the round that leaves the loop, or the very last one if none does; its returns and breaks.
+
+    all_rounds: which there would be otherwise.
+    """
+    variable, value = rounds.this.variable, rounds.value
+
+    def at(term: Any) -> Any:
+        return _at(term, variable, last)
+
+    leaves = z3.simplify(z3.Or([condition for condition, _ in (*returns, *breaks)]))
+    none_before = z3.ForAll([variable], z3.Implies(z3.And(all_rounds, leaves), at(value) <= value))
+    goes_on = z3.Implies(all_rounds, z3.And(value <= at(value), z3.Not(leaves)))
+    told = z3.Or(z3.And(at(all_rounds), at(leaves), none_before), z3.ForAll([variable], goes_on))
+    run.demand_choice(last, run.vocabulary.kinds[str(variable)], told)
+    for name, writes in run.writes.items():
+        run.writes[name] = tuple(
+            _in_one_round(one, variable, leaves, at) if one.rounds[:1] == (rounds.this,) else one for one in writes
+        )
+    returned = [(z3.And(at(all_rounds), at(condition)), at(one)) for condition, one in returns]
+    return returned, [(z3.And(at(all_rounds), at(condition)), None) for condition, _ in breaks]
 
 
 @dataclass(frozen=True, eq=False)
@@ -220,28 +277,14 @@ def _in_one_round(write: Write, variable: Term, returned: Term, at: Callable[[An
     return replace(write, condition=condition, keys=keys, value=at(write.value), rounds=tuple(inner))
 
 
-def _at(term: Any, variable: Term, round_: Term) -> Any:
-    """What something is in one round."""
-    if isinstance(term, Fields):
-        return term.kind.value([_at(part, variable, round_) for part in term.parts])
-    return z3.substitute(term, (variable, round_)) if is_term(term) else term
-
-
-def _unless_returned(path: Term, returns: Sequence[tuple[Term, Any]]) -> Term:
-    """The path that goes on after some returns."""
-    return z3.simplify(z3.And(path, z3.Not(z3.Or([condition for condition, _ in returns])))) if returns else path
-
-
-def _starts(loop: ast.For, name: str, frame: Frame) -> Iterator[Term]:
-    """What a loop adds its steps to, as in (i + k) % n."""
-    for one in ast.walk(loop):
-        if isinstance(one, ast.BinOp) and isinstance(one.op, ast.Mod) and isinstance(one.left, ast.BinOp):
-            start, steps = one.left.left, one.left.right
-            is_sum = isinstance(one.left.op, ast.Add) and isinstance(steps, ast.Name) and steps.id == name
-            if is_sum and isinstance(start, ast.Name) and is_term(frame.names.get(start.id)):
-                yield frame.names[start.id]
-
-
-def _assigned(loop: ast.For) -> set[str]:
-    """The local names that a loop gives other values."""
-    return {one.id for one in ast.walk(loop) if isinstance(one, ast.Name) and isinstance(one.ctx, ast.Store)}
+def _at(value: Any, variable: Term, round_: Term) -> Any:
+    """What a value is in one round."""
+    if isinstance(value, Fields):
+        return value.kind.value([_at(part, variable, round_) for part in value.parts])
+    if isinstance(value, tuple):
+        return tuple.__new__(type(value), (_at(part, variable, round_) for part in value))
+    if is_term(value):
+        return z3.substitute(value, (variable, round_))
+    if not is_plain(value):
+        raise Untranslatable(what="returning a collection out of a loop")
+    return value

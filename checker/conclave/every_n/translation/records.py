@@ -92,22 +92,38 @@ def place_of_field(kind: RecordKind, name: str) -> slice:
     return slice(start, start + len(kind.fields[name].parts))
 
 
+class UnfitValue(TypeError):
+    """A value is none of a type."""
+
+
 def parts_of(kind: AnyKind, value: Any) -> tuple[Term, ...]:
-    """A value as the simple ones that its type consists of; ``TypeError`` where it is none of the type."""
+    """A value as the simple ones that its type consists of. Raises ``UnfitValue``."""
     if isinstance(kind, Kind):
-        return (
-            set_of(kind.element, [*map(as_term, value)])
-            if kind.element and isinstance(value, OneOf)
-            else as_term(value),
-        )
+        return (_simple(kind, value),)
     firsts = tuple(as_term(part.first) for part in kind.parts)
     if value is None and kind.is_optional:
         return (FALSE, *firsts[1:])
-    if not isinstance(value, Fields) or value.kind.fields.keys() != kind.fields.keys():
-        raise TypeError(value)
+    if not isinstance(value, Fields) or list(value.kind.fields) != list(kind.fields):
+        raise UnfitValue
+    inner = value.inner
+    if value.kind.names[value.kind.is_optional :] != kind.names[kind.is_optional :]:
+        raise UnfitValue
+    if any(one.sort() != part.sort for one, part in zip(inner, kind.parts[kind.is_optional :], strict=True)):
+        raise UnfitValue
     if not kind.is_optional:
-        return value.inner
+        return inner
     if known(value.is_some) is True:
-        return (TRUE, *value.inner)
-    rest = (z3.If(value.is_some, one, first) for one, first in zip(value.inner, firsts[1:], strict=True))
-    return (value.is_some, *rest)
+        return (TRUE, *inner)
+    return (value.is_some, *(z3.If(value.is_some, one, first) for one, first in zip(inner, firsts[1:], strict=True)))
+
+
+def _simple(kind: Kind, value: Any) -> Term:
+    if kind.element is not None and isinstance(value, OneOf):
+        return set_of(kind.element, [_simple(kind.element, one) for one in value])
+    try:
+        found = as_term(value)
+    except TypeError:
+        raise UnfitValue from None
+    if found.sort() != kind.sort:
+        raise UnfitValue
+    return found

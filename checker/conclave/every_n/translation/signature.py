@@ -243,6 +243,15 @@ def within(formula: Term, is_deep: bool = True) -> Iterator[Term]:
             waiting += [(one, True), *((part, False) for part in parts)]
 
 
+def conjuncts(formula: Term) -> Iterator[Term]:
+    """The formulas that a conjunction consists of."""
+    if not z3.is_and(formula):
+        yield formula
+        return
+    for part in formula.children():
+        yield from conjuncts(part)
+
+
 def opened(quantifier: Term) -> tuple[list[Term], Term]:
     """The variables of a quantifier, and what it says of them."""
     names = [z3.Const(quantifier.var_name(k), quantifier.var_sort(k)) for k in range(quantifier.num_vars())]

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace
 from functools import cached_property
@@ -14,31 +14,37 @@ import z3
 from conclave import language
 from conclave.base.errors import ConclaveError, ModelMistake, Position
 from conclave.every_n.translation import majorities
-from conclave.every_n.translation.changes import Round, Write, value_after
+from conclave.every_n.translation.calls import is_up, of_model
+from conclave.every_n.translation.changes import Round, Write, mentions, value_after
 from conclave.every_n.translation.declarations import UNTOLD, start_of, vocabulary_of
 from conclave.every_n.translation.evidence import Branch, Exactly
 from conclave.every_n.translation.execution import Execution
 from conclave.every_n.translation.history import History
-from conclave.every_n.translation.places import REMEDY, SELF, ForEach
+from conclave.every_n.translation.kinds import declared_value
+from conclave.every_n.translation.places import REMEDY, SELF, ForEach, Untranslatable
 from conclave.every_n.translation.signature import (
     COPIES,
     TRUE,
     Leaf,
+    N,
     Term,
     as_term,
+    conjuncts,
     has_quantifier,
     is_any,
+    is_term,
     known,
     opened,
     within,
 )
 from conclave.every_n.translation.timing import run_down, timers_run
-from conclave.every_n.translation.vocabulary import Vocabulary
+from conclave.every_n.translation.vocabulary import Variable, Vocabulary
 from conclave.language.domains import Permutations, Uniform
+from conclave.language.fault_bounds import bound_of
 from conclave.language.marks import mark_of
 from conclave.language.model import Action, Model, Rule
 from conclave.language.network import Order
-from conclave.language.rules import Timing
+from conclave.language.rules import RuleKind, Timing
 from conclave.language.timers import tick
 from conclave.smt.solvers import check
 
@@ -138,6 +144,7 @@ def rules_of(model: Model, counts_messages: bool = False) -> Rules:
     """
     vocabulary = vocabulary_of(model, counts_messages)
     vocabulary.least = _least(model)
+    _check_bounds_of_faults(vocabulary, model)
     leaves = vocabulary.leaves
     starts = {name: start_of(vocabulary, leaf) for name, leaf in leaves.items()}
     constants = {name: one for name, one in starts.items() if one is not UNTOLD and not isinstance(one, ForEach)}
@@ -152,11 +159,22 @@ def rules_of(model: Model, counts_messages: bool = False) -> Rules:
         of_time = {rule.name for rule in model.rules if rule.timing is Timing.TICK}
         made = [_held_back(one, made, model) if one.name in of_time else one for one in made]
         steps = [step for step in made if _is_possible(vocabulary, step.guard)]
-        changed = {name for step in steps for name in constants if _may_change(vocabulary, step, name)}
+        changed = {name for step in made for name in constants if _may_change(vocabulary, step, name)}
         constants = {name: one for name, one in constants.items() if name not in changed}
     changing = {name: leaf for name, leaf in leaves.items() if name not in constants}
     impossible = [replace(one, writes={}, leaves=changing, is_impossible=True) for one in made if one not in steps]
     return Rules(vocabulary, changing, steps, beginning_of(vocabulary, changing), impossible=impossible)
+
+
+def _check_bounds_of_faults(vocabulary: Vocabulary, model: Model) -> None:
+    """A variable counts a fault if it starts with the bound; that must be so for every n, or for none."""
+    for rule in (one for one in model.rules if one.kind is RuleKind.FAULT):
+        variable = vocabulary.variables.get(f"{bound_of(rule.name, model.declared_parameters)}_left")
+        if isinstance(variable, Variable) and not _is_of_the_language(variable.declared.position):
+            start = start_of(vocabulary, variable.leaves[0])
+            if (start is UNTOLD and rule.counter is not None) or (is_term(start) and mentions(start, N)):
+                problem = f"a bound on {rule.name} that depends on n cannot be translated for every n"
+                raise ModelMistake(problem, REMEDY, variable.declared.position)
 
 
 def time_passes(vocabulary: Vocabulary, rule: Rule) -> Step:
@@ -199,10 +217,16 @@ def _translated(vocabulary: Vocabulary, rule: Rule, leaves: Mapping[str, Leaf]) 
     """A rule as a formula; one of the language itself that cannot be translated is named, not a line of Conclave."""
     try:
         return step_of(vocabulary, rule, leaves)
+    except (Untranslatable, z3.Z3Exception):  # outside of its method, such as an actor that formulas do not know
+        raise ModelMistake(f"the step {rule.name} cannot be translated for every n", REMEDY, rule.position) from None
     except ModelMistake as mistake:
-        if mistake.position is None or not Path(mistake.position.file).is_relative_to(_LANGUAGE):
+        if not _is_of_the_language(mistake.position):
             raise
         raise ModelMistake(f"the step {rule.name} cannot be translated for every n", REMEDY) from None
+
+
+def _is_of_the_language(position: Position | None) -> bool:
+    return position is not None and Path(position.file).is_relative_to(_LANGUAGE)
 
 
 def step_of(vocabulary: Vocabulary, rule: Rule, leaves: Mapping[str, Leaf]) -> Step:
@@ -224,7 +248,7 @@ def step_of(vocabulary: Vocabulary, rule: Rule, leaves: Mapping[str, Leaf]) -> S
         left = execution.witness(execution.anything(z3.BoolSort()), Exactly(net.copies(*keys) > 1))  # another one
         if net.value is COPIES:
             left = net(*keys) + (1 if rule.action is Action.DUPLICATE else -1)
-        execution.writes[net.name] = (Write(TRUE, keys, left),)
+        execution.write(net, Write(TRUE, keys, left))
     if rule.receivers is not None:
         execution.demand(_receives(execution, rule.name, arguments[0]))
     if rule.action is Action.METHOD:
@@ -234,11 +258,11 @@ def step_of(vocabulary: Vocabulary, rule: Rule, leaves: Mapping[str, Leaf]) -> S
             declared = _crashing(vocabulary, rule) if found is None else found[1].parameters[one.name]
             arguments.append(_argument(execution, one.name, declared.of if isinstance(declared, Uniform) else declared))
         if not execution.is_over and rule.actor is not None and (rule.acts or rule.network is not None):
-            execution.demand(execution.is_up(arguments[rule.actor]))
+            execution.demand(is_up(execution, arguments[rule.actor]))
         if not execution.is_over and rule.acts and vocabulary.attribute("is_paused") is not None:
-            execution.demand(z3.Not(execution.of_model("is_paused", arguments[rule.actor or 0])))
+            execution.demand(z3.Not(of_model(execution, "is_paused", arguments[rule.actor or 0])))
         if not execution.is_over and rule.may_hang and vocabulary.attribute("is_hung") is not None:
-            execution.demand(z3.Not(execution.of_model("is_hung", arguments[rule.actor or 0])))
+            execution.demand(z3.Not(of_model(execution, "is_hung", arguments[rule.actor or 0])))
         if not execution.is_over:
             _perform(execution, rule, arguments)
     step = Step(rule.name, execution.enabled, dict(execution.writes), leaves, arguments)
@@ -274,8 +298,13 @@ def _perform(execution: Execution, rule: Rule, arguments: Sequence[Any]) -> None
     left = execution.read(leaf, ())
     execution.demand(as_term(left > 0))
     execution.call(rule.function, [SELF, *arguments])
-    if leaf.name not in execution.writes:
-        execution.writes[leaf.name] = (Write(TRUE, (), as_term(left - 1)),)
+    if execution.is_over:
+        return
+    now, lowered = as_term(execution.read(leaf, ())), as_term(left - 1)
+    if known(now == lowered) is not True:
+        execution.write(
+            leaf, Write(TRUE, (), z3.If(now < left, now, lowered) if leaf.name in execution.writes else lowered)
+        )
 
 
 def _argument(execution: Execution, name: str, declared: Any) -> Any:
@@ -310,7 +339,7 @@ def _is_naming(vocabulary: Vocabulary, leaf: Leaf) -> bool:
     """Whether a variable starts with each value of its type exactly once."""
     declared, start = vocabulary.declaration(leaf), None
     with suppress(ModelMistake):
-        start = Execution(vocabulary).declared_value(getattr(declared, "initial", None))
+        start = declared_value(Execution(vocabulary), getattr(declared, "initial", None))
     if start is not Permutations or len(leaf.keys) != 1 or leaf.value.low is None or leaf.value.optional:
         return False
     (key,) = leaf.keys
@@ -330,21 +359,15 @@ def _is_possible(vocabulary: Vocabulary, *conditions: Term) -> bool:
     return bool(check(solver) != z3.unsat)
 
 
-def conjuncts(formula: Term) -> Iterator[Term]:
-    """The formulas that a conjunction consists of."""
-    if not z3.is_and(formula):
-        yield formula
-        return
-    for part in formula.children():
-        yield from conjuncts(part)
-
-
 def _may_change(vocabulary: Vocabulary, step: Step, name: str) -> bool:
-    """Whether a step may write another value than the one that a variable is taken to have for ever."""
+    """Whether a step may write another value than the one that a variable is taken to have for ever.
+
+    What the step demands after the write does not count: it was translated as if the variable had not changed.
+    """
     value = as_term(vocabulary.constants[name])
     return any(
         _is_possible(
-            vocabulary, step.guard, write.condition, *(one.inside for one in write.rounds), write.value != value
+            vocabulary, write.enabled, write.condition, *(one.inside for one in write.rounds), write.value != value
         )
         for write in step.writes.get(name, ())
     )

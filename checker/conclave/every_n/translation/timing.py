@@ -3,18 +3,16 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import z3
 
-from conclave.every_n.translation.changes import Access, Round, Write
+from conclave.every_n.translation.changes import Round, Write
+from conclave.every_n.translation.machine import Machine
 from conclave.every_n.translation.signature import TRUE, Leaf, Term, as_term
 
-if TYPE_CHECKING:
-    from conclave.every_n.translation.expressions import Expressions
 
-
-def timers_run(execution: Expressions, *clock: Any) -> Term:
+def timers_run(execution: Machine, *clock: Any) -> Term:
     """Whether any timer runs, or any that follows the clock of a node, or true time (None)."""
     found = []
     for leaf, keys, others in _timers(execution, *clock):
@@ -24,17 +22,15 @@ def timers_run(execution: Expressions, *clock: Any) -> Term:
     return z3.Or(found)
 
 
-def run_down(execution: Expressions, *clock: Any) -> None:
+def run_down(execution: Machine, *clock: Any) -> None:
     """Every timer that runs goes down by one, or every one that follows a clock."""
     for leaf, keys, others in _timers(execution, *clock):
         left = as_term(execution.read(leaf, keys))
         rounds = tuple(Round(one, TRUE) for one in others)
-        written = Write(execution.path, keys, z3.If(left > 0, left - 1, left), rounds)
-        execution.accesses.append(Access(leaf, keys, written.value, execution.path))
-        execution.writes[leaf.name] = (*execution.writes.get(leaf.name, ()), written)
+        execution.write(leaf, Write(execution.path, keys, z3.If(left > 0, left - 1, left), rounds))
 
 
-def _timers(execution: Expressions, *clock: Any) -> Iterator[tuple[Leaf, tuple[Term, ...], list[Term]]]:
+def _timers(execution: Machine, *clock: Any) -> Iterator[tuple[Leaf, tuple[Term, ...], list[Term]]]:
     """Timers with their keys, and those of the keys that may have any value."""
     for leaf in (one for one in execution.vocabulary.leaves.values() if one.value in execution.vocabulary.timers):
         is_of_node = leaf.keys[:1] == (execution.vocabulary.kind_of_nodes,)

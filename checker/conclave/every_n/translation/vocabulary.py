@@ -13,7 +13,7 @@ import z3
 from conclave.base.errors import ModelMistake
 from conclave.every_n.translation.evidence import Witness
 from conclave.every_n.translation.records import AnyKind
-from conclave.every_n.translation.signature import NOBODY, Kind, Leaf, N, Term, within
+from conclave.every_n.translation.signature import NOBODY, Kind, Leaf, N, Term, is_term, within
 from conclave.language.domains import Domain, Fifo
 
 
@@ -47,6 +47,7 @@ class Vocabulary:
     histories: what lemmas say of earlier states. counts_messages: whether formulas know how many messages like one are
     on their way. has_ring: whether rules count nodes modulo n. least: the smallest number of nodes. parties: the type
     of all parties that are no nodes. witnesses: by the name of an open value. capacities: of the links of networks.
+    forgetting_nothing: the networks from which a message does not vanish when it arrives.
     """
 
     cls: type[Any]
@@ -63,12 +64,14 @@ class Vocabulary:
     histories: dict[str, Any] = field(default_factory=dict)
     witnesses: dict[str, Witness] = field(default_factory=dict)
     capacities: dict[str, Term] = field(default_factory=dict)
+    forgetting_nothing: set[str] = field(default_factory=set)
     counts_messages: bool = False
     has_ring: bool = False
     has_majorities: bool = False
     least: int = 1
     parties: Kind | None = None
     numbers: Iterator[int] = field(default_factory=count)
+    _kept: list[object] = field(default_factory=list)
 
     @property
     def leaves(self) -> dict[str, Leaf]:
@@ -95,6 +98,11 @@ class Vocabulary:
         """The type of the nodes."""
         return self.declared[id(self.cls.Node)]
 
+    def declare(self, declaration: object, kind: Kind) -> None:
+        """Note the numeric type that a declaration stands for."""
+        self.declared[id(declaration)] = kind
+        self._kept.append(declaration)  # Python gives the number of an object that is freed to another
+
     def declaration(self, leaf: Leaf) -> Any:
         """How the variable is declared that a function is part of; None for one that no model declares."""
         variable = self.variables.get(leaf.variable)
@@ -107,7 +115,7 @@ class Vocabulary:
 
     def kind_of(self, value: Term) -> Kind | None:
         """The type that a constant or what a variable holds is declared to have."""
-        if not z3.is_app(value):
+        if not is_term(value) or not z3.is_app(value):
             return None
         name = value.decl().name()
         leaf = self.leaves.get(name)
@@ -117,7 +125,7 @@ class Vocabulary:
         """That what variables hold is of their types, for all that a formula without quantifiers reads."""
         found = [self.least <= N, *(kind.low > NOBODY for kind in self.declared.values())]
         leaves = self.leaves
-        for one in within(formula):
+        for one in filter(z3.is_app, within(formula, is_deep=False)):
             leaf = leaves.get(one.decl().name())
             if leaf is not None and leaf.value.low is not None:
                 found.append(leaf.value.holds(one))

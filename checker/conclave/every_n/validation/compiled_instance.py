@@ -19,6 +19,7 @@ from conclave.compiler.system import TransitionSystem
 from conclave.every_n.translation.steps import Rules
 from conclave.every_n.validation.findings import NoAnswer
 from conclave.language.model import InitialKind, InitialValues, Model
+from conclave.language.sizes import SIZES, open_sizes
 from conclave.language.types import FifoLeaf, MapType, ScalarLeaf, Type
 from conclave.smt.numbers import Number, Term, width_of
 from conclave.smt.solvers import check
@@ -32,10 +33,19 @@ LARGEST = 2_000_000
 
 @dataclass(frozen=True, order=True)
 class Size:
-    """An instance has so many ``nodes``, and its unbounded counters have so many ``numbers``."""
+    """An instance has so many ``nodes``, and its unbounded counters have so many ``numbers``.
+
+    Links whose capacity is left open hold two messages fewer.
+    """
 
     nodes: int
     numbers: int = 4
+
+
+def with_size(model: Model, size: Size) -> Model:
+    """The same configuration with another size. Raises ``ConclaveError`` if there is none."""
+    room = {one.name: size.numbers - 2 for one in open_sizes(model) if one.keyword}
+    return type(model)(**{**model.parameters, "n": size.nodes, **({SIZES: room} if room else {})})
 
 
 @dataclass

@@ -21,7 +21,7 @@ from conclave.every_n.translation.evidence import Claim
 from conclave.every_n.translation.signature import Leaf, Term, as_term, within
 from conclave.every_n.translation.steps import Rules
 from conclave.every_n.validation.coded_steps import CodedStep
-from conclave.every_n.validation.compiled_instance import Size
+from conclave.every_n.validation.compiled_instance import Size, with_size
 from conclave.every_n.validation.findings import Wrong
 from conclave.every_n.validation.formula_code import Coder, speaks_of_unknowns
 from conclave.every_n.validation.instances import END, Held, Instance, Table, Undecided
@@ -68,7 +68,7 @@ class SampledValidation:
         """Raises ``Wrong`` where an initial state, a step, or what is taken for granted differs."""
         for instance, points in self.instances():
             self._check_beginning(instance)
-            _Comparison(instance, self._steps).run(points)
+            _Comparison(instance, self._steps, self._check_constants).run(points)
             for point in points:
                 if point.is_reached:
                     self._check_facts(instance, point)
@@ -122,8 +122,8 @@ class SampledValidation:
                     self._instances.append((instance, points_of(instance, STATES if n <= NODES else STATES // 5)))
         return self._instances
 
-    def _instance(self, nodes: int, numbers: int = END) -> Instance:
-        model = that_counts_on(type(self._model)(**{**self._model.parameters, "n": nodes}))
+    def _instance(self, nodes: int, numbers: int = Size.numbers) -> Instance:
+        model = that_counts_on(with_size(self._model, Size(nodes, numbers)))
         return Instance(model, self._rules, self.coder, max(numbers, END))
 
     def check_states(self, size: Size, states: Sequence[State], claims: Sequence[Claim]) -> None:
@@ -131,9 +131,9 @@ class SampledValidation:
         instance = self._instance(size.nodes, size.numbers)
         points = [Point(one, instance.remembered(one), is_reached=False) for one in states]
         for point in points:
-            _Comparison(instance, self._steps).run([point], most=None)
+            _Comparison(instance, self._steps, self._check_constants).run([point], most=None)
         others = points_of(instance, STATES // 5) if size.nodes > NODES else []
-        _Comparison(instance, self._steps).run(others)
+        _Comparison(instance, self._steps, self._check_constants).run(others)
         self._check_beginning(instance)
         for claim in claims:
             self._check_claim(instance, claim, [*points, *others])
@@ -167,10 +167,15 @@ class SampledValidation:
             held = instance.table(leaf, point.state)
             if len({*held.values()}) < len(held):
                 raise Wrong(f"{leaf.title} does not tell nodes apart", self._declared(leaf))
+        self._check_constants(instance, point.state)
+
+    def _check_constants(self, instance: Instance, state: State) -> None:
         for leaf, value in self._constants:
-            (known,) = value(tables, instance.constants, instance.values(), None)
-            if any(value != known for value in instance.held(leaf, point.state)):
-                raise Wrong(f"{leaf.title} changes, although no formula says so", self._declared(leaf))
+            (known,) = value((), instance.constants, instance.values(), None)
+            if any(value != known for value in instance.held(leaf, state)):
+                raise Wrong(
+                    f"with n={instance.nodes}, {leaf.title} changes, although no formula says so", self._declared(leaf)
+                )
 
     def _declared(self, leaf: Leaf) -> Position | None:
         found: Position | None = self._rules.vocabulary.declaration(leaf).position
@@ -180,8 +185,10 @@ class SampledValidation:
 class _Comparison:
     """The steps of an instance, each as the model takes it and as its formula says."""
 
-    def __init__(self, instance: Instance, steps: dict[str, CodedStep]) -> None:
-        self._instance, self._steps = instance, steps
+    def __init__(
+        self, instance: Instance, steps: dict[str, CodedStep], check_constants: Callable[[Instance, State], None]
+    ) -> None:
+        self._instance, self._steps, self._check_constants = instance, steps, check_constants
         self._interpreter = Interpreter(instance.model)
         self._rules = {rule.name: rule for rule in instance.model.rules}
         self._most: int | None = COMPARED
@@ -210,8 +217,9 @@ class _Comparison:
         coded, instance = self._steps.get(rule.name), self._instance
         what = f"{outcome.step} with n={instance.nodes}"
         assert outcome.state is not None
-        if coded is None or (coded.step.is_impossible and not point.is_reached):
+        if coded is None:
             return
+        self._check_constants(instance, outcome.state)
         self._done[rule.name, True] = self._done.get((rule.name, True), 0) + 1
         after = instance.tables(outcome.state, instance.remembered(outcome.state, point.memory))
         coded.check(instance, instance.arguments(coded.step, outcome.step.arguments), tables, after, what)

@@ -12,8 +12,8 @@ from typing import Any
 import z3
 
 from conclave import language
-from conclave.every_n.translation.evidence import Branch, Exactly, Summed
-from conclave.every_n.translation.signature import N, Term, is_any, outermost_quantifiers, within
+from conclave.every_n.translation.evidence import ROOM, Branch, Exactly, Summed
+from conclave.every_n.translation.signature import COPIES, N, Term, is_any, outermost_quantifiers, within
 from conclave.every_n.translation.steps import Rules
 from conclave.every_n.validation.compiled_instance import Size
 from conclave.language.domains import Domain
@@ -88,6 +88,9 @@ class BranchSizes:
     def __init__(self, rules: Rules, most: int | None) -> None:
         self._rules, self._vocabulary = rules, rules.vocabulary
         self._numbers = z3.Int("numbers")
+        self._open = [
+            one for one in rules.leaves.values() if one.is_network and one.name not in self._vocabulary.capacities
+        ]
         self._facts = [one.high == self._numbers for one in rules.vocabulary.endless]
         self._facts += [self._numbers >= Size.numbers, *(() if most is None else (most >= N,))]
 
@@ -126,7 +129,7 @@ class BranchSizes:
         solver = z3.SimpleSolver()
         solver.set("rlimit", EFFORT)
         solver.add(formula, *self._facts, *self._vocabulary.typing(formula))
-        if not self._vocabulary.endless:
+        if not self._vocabulary.endless and not self._open:
             solver.add(self._numbers == Size.numbers)
         solver.add(*(z3.Or(one.nodes != N, self._numbers > one.numbers) for one in others))
         return solver
@@ -139,8 +142,9 @@ class BranchSizes:
 
     def _known_of(self, term: Term) -> Iterator[Term]:
         vocabulary, name = self._vocabulary, term.decl().name()
-        if name in vocabulary.capacities and z3.is_int(term):
-            yield term <= vocabulary.capacities[name]
+        leaf = self._rules.leaves.get(name)
+        if leaf is not None and leaf.value is COPIES:
+            yield term <= vocabulary.capacities.get(name, self._numbers - 2)
         witness = vocabulary.witnesses.get(name) if is_any(term) else None
         if witness is not None:
             pairs = list(zip(witness.parameters, term.children(), strict=True))
@@ -148,4 +152,5 @@ class BranchSizes:
                 meant = z3.substitute(witness.meaning.value, *pairs)
                 yield z3.If(term, self._without_quantifiers(meant), self._without_quantifiers(z3.Not(meant)))
             elif isinstance(witness.meaning, Summed) and witness.meaning.most is not None:
-                yield z3.And(term >= 0, term <= z3.substitute(witness.meaning.most, *pairs))
+                most = z3.substitute(witness.meaning.most, *pairs, (ROOM, self._numbers - 2))
+                yield z3.And(term >= 0, term <= most)

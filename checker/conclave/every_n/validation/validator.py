@@ -15,7 +15,7 @@ from conclave.base.errors import ConclaveError, ModelMistake
 from conclave.every_n.invariants.lemmas import Lemma
 from conclave.every_n.translation.evidence import Branch, Claim
 from conclave.every_n.translation.steps import Rules
-from conclave.every_n.validation.compiled_instance import CompiledInstance, Size
+from conclave.every_n.validation.compiled_instance import CompiledInstance, Size, with_size
 from conclave.every_n.validation.findings import NoAnswer, Unchecked
 from conclave.every_n.validation.formula_graph import FormulaGraph
 from conclave.every_n.validation.refinement import Ends, Refinement
@@ -100,7 +100,7 @@ class Validator:
 
     def _compiled(self, size: Size) -> Refinement | None:
         try:
-            model = that_counts_on(type(self._model)(**{**self._model.parameters, "n": size.nodes}), size.numbers - 1)
+            model = that_counts_on(with_size(self._model, size), size.numbers - 1)
         except ConclaveError:  # not every number of nodes may be possible
             return None
         try:

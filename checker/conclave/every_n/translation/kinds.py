@@ -1,0 +1,156 @@
+"""Declared types, and the arguments of declarations, for an unknown number of nodes."""
+
+from __future__ import annotations
+
+from contextlib import suppress
+from types import FunctionType
+from typing import TYPE_CHECKING, Any
+
+import z3
+
+from conclave.base.errors import ModelMistake
+from conclave.every_n.translation.places import REMEDY, SELF, ForEach
+from conclave.every_n.translation.records import RecordKind
+from conclave.every_n.translation.signature import BOOL, Kind, N, Term, enum_kind, is_any, is_term, set_kind, within
+from conclave.language import domains
+from conclave.language.counters import Counter
+from conclave.language.domains import Domain
+from conclave.language.expressions import Expression
+from conclave.language.params import Setting
+from conclave.language.timers import Ticks
+
+if TYPE_CHECKING:
+    from conclave.every_n.translation.execution import Execution
+
+
+def kind_of(run: Execution, declared: Domain[Any]) -> Any:
+    """A declared type of values. Raises ``ModelMistake`` for one that formulas do not have."""
+    vocabulary = run.vocabulary
+    if id(declared) in vocabulary.declared and not isinstance(declared, domains.Fifo):
+        return vocabulary.declared[id(declared)]
+    if type(declared) is domains._EnumClass:
+        return enum_kind(declared.of)
+    if declared is domains.Bool:
+        return BOOL
+    if type(declared) is domains._OptionalOf:
+        bare = kind_of(run, declared.of)
+        if isinstance(bare, RecordKind):
+            return bare.optional
+        if bare.sort == z3.IntSort() and bare.optional is None:
+            return Kind(f"Optional({bare.name})", bare.sort, bare.low, bare.high, bare)
+    if type(declared) is domains.Set and isinstance(element := kind_of(run, declared.of), Kind):
+        return set_kind(element)
+    if type(declared) is domains.Record:
+        return RecordKind(declared.name or "record", {name: kind_of(run, of) for name, of in declared.fields.items()})
+    if type(declared) is Counter:
+        name = declared.name or "number"
+        found = Kind(name, z3.IntSort(), z3.IntVal(0), z3.Int(f"end of {name} {len(vocabulary.endless) + 1}"))
+        vocabulary.endless.append(found)
+        vocabulary.ordered.add(found)
+    elif type(declared) is Ticks:
+        found = Kind("timer", z3.IntSort(), z3.IntVal(0), bound(run, declared.most, declared) + 1)
+        vocabulary.timers.append(found)
+    elif type(declared) is domains.Range:
+        low, high = (bound(run, one, declared) for one in (declared.low, declared.high))
+        found = Kind(declared.name or "number", z3.IntSort(), low, high)
+    else:
+        name = "int" if declared is domains.Integer else type(declared).__name__.strip("_").removesuffix("Of")
+        raise ModelMistake(f"this use of the type {name} cannot be translated for every n", REMEDY, declared.position)
+    vocabulary.declare(declared, found)
+    return found
+
+
+def bound(run: Execution, value: Any, declared: Domain[Any]) -> Term:
+    """A bound of a type, which may be an expression over parameters or a function of the model."""
+    found = declared_value(run, value)
+    if isinstance(found, int) or (is_term(found) and z3.is_int(found)):
+        return z3.IntVal(int(found)) if isinstance(found, int) else found
+    what = "a size that is left open" if value is None else f"the bound {getattr(value, '__name__', value)}"
+    raise ModelMistake(f"{what} cannot be translated for every n", REMEDY, declared.position)
+
+
+def declared_value(run: Execution, value: Any) -> Any:
+    """What an argument of a declaration stands for; ``Anything`` where that cannot be said of every n."""
+    if isinstance(value, Expression):
+        parameters = run.vocabulary.cls.declared_parameters
+        known = {
+            name: one
+            for name, one in run.vocabulary.parameters.items()
+            if not isinstance(parameters.get(name), Setting)
+        }
+        with suppress(KeyError, TypeError, z3.Z3Exception):
+            return _plain(value.compute({**known, "n": _Number(N)}))
+        return domains.Anything
+    if not isinstance(value, FunctionType):
+        return value
+    own = type(run)(run.vocabulary)
+    own.is_declaration = True
+    with own.looking():
+        found = own.call(value, [SELF])
+    return domains.Anything if _is_open(found) else found
+
+
+def _is_open(value: Any) -> bool:
+    if isinstance(value, ForEach | tuple):
+        return any(map(_is_open, value if isinstance(value, tuple) else [value.value]))
+    return is_term(value) and any(z3.is_quantifier(one) or is_any(one) for one in within(value))
+
+
+class _Number:
+    """A number that depends on n, with those of Python's operators that mean the same in formulas."""
+
+    def __init__(self, term: Term) -> None:
+        self.term = term
+
+    def __add__(self, other: Any) -> _Number:
+        return _Number(self.term + _plain(other))
+
+    __radd__ = __add__
+
+    def __sub__(self, other: Any) -> _Number:
+        return _Number(self.term - _plain(other))
+
+    def __rsub__(self, other: Any) -> _Number:
+        return _Number(_plain(other) - self.term)
+
+    def __neg__(self) -> _Number:
+        return _Number(-self.term)
+
+    def __mul__(self, other: Any) -> _Number:
+        return _Number(self.term * _plain(other))
+
+    __rmul__ = __mul__
+
+    def __floordiv__(self, other: Any) -> _Number:
+        return _Number(self.term / other) if type(other) is int and other > 0 else NotImplemented
+
+    def __mod__(self, other: Any) -> _Number:
+        return _Number(self.term % other) if type(other) is int and other > 0 else NotImplemented
+
+    def __eq__(self, other: object) -> Any:
+        return self.term == _plain(other)
+
+    def __ne__(self, other: object) -> Any:
+        return self.term != _plain(other)
+
+    def __lt__(self, other: Any) -> Term:
+        return self.term < _plain(other)
+
+    def __le__(self, other: Any) -> Term:
+        return self.term <= _plain(other)
+
+    def __gt__(self, other: Any) -> Term:
+        return self.term > _plain(other)
+
+    def __ge__(self, other: Any) -> Term:
+        return self.term >= _plain(other)
+
+    def __hash__(self) -> int:
+        raise TypeError
+
+    def __bool__(self) -> bool:
+        raise TypeError
+
+
+def _plain(value: Any) -> Any:
+    return value.term if isinstance(value, _Number) else value

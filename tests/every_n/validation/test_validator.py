@@ -1,0 +1,154 @@
+"""Validation goes to the instances in which a model does something else, and says what it has checked."""
+
+from __future__ import annotations
+
+import pytest
+import z3
+
+from conclave import Bool, Counter, Model, Network, Param, Range, Var, invariant, receive, rule, when
+from conclave.base.errors import ModelMistake
+from conclave.checking.engine import ask
+from conclave.every_n.prover import Prover
+from conclave.every_n.translation import frames
+from conclave.every_n.translation.steps import rules_of
+from conclave.every_n.validation import refinement, sampled
+from conclave.every_n.validation.findings import Wrong
+from conclave.every_n.validation.refinement import Ends
+from conclave.every_n.validation.validator import Validator
+from conclave.runs.request import Request
+from conclave.runs.verdict import Outcome
+from tests.every_n import late_claims
+from tests.every_n.small_models import Promoted
+from tests.every_n.validation.test_refinement import mistaken
+from tests.random_models import RandomModel
+
+
+@pytest.fixture(autouse=True)
+def _few_states(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(sampled, "NODES", 1)
+
+
+def guarded_by(condition: str) -> Model:
+    source = f"""from conclave import *
+class M(Model):
+    n = Param(3, least=1)
+    Node = Range(n)
+    on, x = Map(Node, Bool, initial=Anything), Var(Range(3))
+    @rule(i=Node)
+    def go(self, i):
+        if {condition}:
+            self.x = 1
+    @invariant
+    def low(self):
+        return self.x < 2
+"""
+    return RandomModel(source, ()).model()
+
+
+def validated(model: Model) -> str:
+    return Validator(model, rules_of(model)).check([], [])
+
+
+@pytest.mark.parametrize(
+    ("condition", "sizes"),
+    [
+        ("self.on[i]", "1, 2, 3"),
+        ("self.n == 6", "1, 2, 3, 6, 7"),
+        ("i >= 7", "1, 2, 3, 8"),
+        ("3 * i > 28", "1, 2, 3, 11"),
+        ("self.n // 5 > 0", "1, 2, 3, 5, 6"),
+        ("i > 2 + 2 + 2", "1, 2, 3, 8"),
+        ("sum(self.on[j] for j in self.Node) > 5", "1, 2, 3, 6"),
+        ("any(self.on[j] for j in self.Node if j > i + 4)", "1, 2, 3, 6"),
+        ("i < 0", "1, 2, 3"),
+    ],
+)
+def test_each_branch_is_entered(condition: str, sizes: str) -> None:
+    assert validated(guarded_by(condition)).endswith(f"in all states of n = {sizes}")
+
+
+def test_a_branch_that_no_check_enters_gives_unknown() -> None:
+    verdict = ask(Request(guarded_by("i > 1_000_000"), properties=["low"]), "every-n").verdict("low")
+    assert verdict.outcome is Outcome.UNKNOWN
+    assert "enters a branch that needs n=1000002 or more" in verdict.reason
+    assert verdict.position is not None and verdict.position.line == 9
+
+
+@pytest.mark.parametrize("is_too_hard", [False, True])
+def test_a_mistake_that_shows_with_eight_nodes_is_found(monkeypatch: pytest.MonkeyPatch, is_too_hard: bool) -> None:
+    if is_too_hard:
+        monkeypatch.setattr(refinement, "AT_ONCE", 0)
+        monkeypatch.setattr(refinement, "IN_PARTS", 0)
+    mistaken(monkeypatch, frames.gathered, "merged(run, path, names, found, node)", "found")
+    with pytest.raises(Wrong, match="with n=8"):
+        validated(late_claims.Continue())
+
+
+def test_what_the_solver_has_not_checked_is_named() -> None:
+    class Counts(late_claims.Claim):
+        @rule
+        def go(self) -> None:
+            count = 0
+            for _ in self.Node:
+                count += 1
+            self.bad = count == 0
+
+    assert validated(Counts()).endswith("compared in sampled states only: step go (n = 1, 2, 3)")
+
+
+def test_a_step_on_which_a_proof_counts_has_to_be_there() -> None:
+    model = late_claims.SetBesideOr()
+    validator = Validator(model, rules := rules_of(model))
+    validator.check([], [], Ends([z3.Not(rules.steps[0].guard)], lambda rule: True))
+    with pytest.raises(Wrong, match="a run may end where the formulas have a further step"):
+        validator.check([], [], Ends([z3.Int("n") == 8], lambda rule: True))
+
+
+class Falls(Model):
+    n = Param(3)
+    Node = Range(n)
+    term = Var(Counter())
+
+    @rule(i=Node)
+    def go(self, i: int) -> None:
+        when(i >= 7)
+        self.term -= 1
+
+
+def test_what_is_no_model_with_more_nodes_is_refused() -> None:
+    with pytest.raises(ModelMistake, match=r"with n=8, .* only grows"):
+        validated(Falls())
+
+
+class Crowded(Model):
+    """Its links have no capacity, and it asks how full they are."""
+
+    n = Param(2, least=1, most=2)
+    Node = Range(n)
+    net = Network(Node, carries=Bool)
+    is_crowded = Var(Bool)
+
+    @rule(i=Node)
+    def send(self, i: int) -> None:
+        if self.net.count(i, 0) > 3:
+            self.is_crowded = True
+        else:
+            self.net.send(i, 0, True)
+
+    @receive(net)
+    def hear(self, i: int, sender: int, word: bool) -> None: ...
+
+    @invariant
+    def anything(self) -> bool:
+        return True
+
+
+def test_links_without_a_capacity_get_the_room_that_a_branch_needs() -> None:
+    assert validated(Crowded()).endswith("n = 1, 2")
+
+
+def test_a_lemma_about_earlier_states_can_be_asked_by_itself() -> None:
+    prover = Prover(Promoted())
+    proof = prover.prove(Promoted.only_the_first)
+    assert isinstance(proof, dict)
+    assert "sampled states only: only_the_first" in prover.validate(Promoted.only_the_first, proof)
