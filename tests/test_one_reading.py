@@ -1,0 +1,89 @@
+"""A random rule takes the same step from arbitrary states in all readings.
+
+They are CPython with its own containers, the interpreter, machine code, Z3, JavaScript, and the formulas for every n.
+More programs are looked at with ``CONCLAVE_PROGRAMS=5000 CONCLAVE_RANDOM_FROM=1000``.
+"""
+
+from __future__ import annotations
+
+import os
+import random
+from collections import Counter
+from contextlib import suppress
+
+import pytest
+
+from conclave.base.errors import ModelMistake
+from conclave.compiler.compile import compile_model
+from conclave.every_n.invariants.goals import claim_of
+from conclave.every_n.translation.steps import rules_of
+from conclave.every_n.validation.compiled_instance import CompiledInstance, Size
+from conclave.every_n.validation.findings import NoAnswer, Wrong
+from conclave.every_n.validation.formula_graph import FormulaGraph
+from conclave.every_n.validation.refinement import Refinement
+from conclave.language.model import InitialKind, InitialValues
+from conclave.language.warnings import warnings_of
+from conclave.runs.interpreter import Interpreter
+from tests.generation.node_programs import NodeProgram, as_state, in_python, node_program
+from tests.random_cases import cases
+from tests.readings import differences
+
+PROGRAMS = int(os.environ.get("CONCLAVE_PROGRAMS", cases(48)))
+FIRST = int(os.environ.get("CONCLAVE_RANDOM_FROM", "0"))
+STATES = 6
+
+
+def compare_back_ends(program: NodeProgram, n: int, chance: random.Random) -> int:
+    """Assert that all readings but the formulas agree; how many steps led to a state."""
+    model = program.model_class(n=n)
+    model.initial_values["net"] = InitialValues(InitialKind.ANYTHING, model.variables["net"])  # it is no constant
+    system, interpreter, states, steps = compile_model(model, []), Interpreter(model), [], 0
+    for _ in range(STATES):
+        plain, node = program.any_state(n, chance), chance.randrange(n)
+        states.append(state := as_state(plain))
+        outcome = interpreter.perform(state, list(interpreter.steps(state))[node])
+        is_full = outcome is not None and any(words in str(outcome.fault) for words in ("is outside", "is full"))
+        if not is_full and not warnings_of(model):  # Python's containers have no bounds
+            interpreted = "disabled" if outcome is None else outcome.state or "fault"
+            assert interpreted == in_python(plain, node), f"node {node} in {state}\n{program.source}"
+            steps += isinstance(interpreted, tuple)
+    assert not list(differences(system, states)), program.source
+    return steps
+
+
+def compare_formulas(program: NodeProgram, n: int) -> str:
+    """Assert that the formulas have all steps of the compiled rule, in all states; or say why that is not known."""
+    rules = None
+    try:
+        rules = rules_of(program.model_class(), counts_messages=len(program.source) % 2 == 0)
+        instance = CompiledInstance(program.model_class(n=n), rules, Size(n))
+        refinement = Refinement(instance, FormulaGraph(rules.vocabulary))
+        with suppress(ModelMistake):
+            refinement.check_claim(claim_of(rules.vocabulary, program.model_class.claim))
+        refinement.check_rule(instance.model.rules[0])
+    except ModelMistake as mistake:
+        assert rules is None and "cannot be translated" in mistake.problem and mistake.position, program.source
+        return "refused"
+    except NoAnswer:
+        return "no answer"
+    except Wrong as problem:
+        pytest.fail(f"{problem}\n{program.source}")
+    return "validated"
+
+
+def compare(seed: int) -> Counter[str]:
+    """How much of a program was compared."""
+    program, chance = node_program(seed), random.Random(seed)
+    n = chance.choice((1, 2, 3, 3, 3, 4, 4, 7, 9) if seed % 4 == 3 else (2, 3))
+    try:
+        steps = compare_back_ends(program, n, chance)
+    except ModelMistake as mistake:
+        assert mistake.position is not None, program.source
+        return Counter({"not in the language": 1})
+    return Counter({"steps": steps, compare_formulas(program, n): 1})
+
+
+def test_all_readings_agree() -> None:
+    total = sum(map(compare, range(FIRST, FIRST + PROGRAMS)), Counter[str]())
+    assert total["steps"] > 2 * PROGRAMS, total
+    assert total["validated"] > PROGRAMS // 2, total
