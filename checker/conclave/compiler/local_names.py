@@ -14,7 +14,7 @@ from conclave.language.model import nearest
 Names = dict[str, Any]
 
 
-@dataclass(eq=False)
+@dataclass(eq=False, repr=False)
 class Pending:
     """A choice between what a name stands for on two paths; None where it has no value. It is made when it is read."""
 

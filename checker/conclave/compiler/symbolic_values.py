@@ -121,7 +121,7 @@ class Place(NamedTuple):
         return Place(of, self.selector, tuple(row[start:end] for row in self.rows), text, self.optional, self.depth + 1)
 
 
-@dataclass(eq=False)
+@dataclass(eq=False, repr=False)
 class Alias:
     """A part of the state as a local name holds it: see ``aliases``.
 
@@ -140,7 +140,7 @@ class Alias:
         return self.place.type
 
 
-@dataclass(eq=False)
+@dataclass(eq=False, repr=False)
 class Frame:
     """The local names of a function or generator that is being executed, and the frame around it, if any."""
 
@@ -154,7 +154,7 @@ class Frame:
     """Whether a function or generator may read the names later."""
 
 
-@dataclass(eq=False)
+@dataclass(eq=False, repr=False)
 class Closure:
     """An inner function, with the frame around it."""
 
@@ -163,7 +163,7 @@ class Closure:
     defaults: dict[str, Any]
 
 
-@dataclass(eq=False)
+@dataclass(eq=False, repr=False)
 class Stream:
     """Elements that are computed as they are asked for: a generator, or a view such as ``d.items()``.
 

@@ -20,7 +20,7 @@ Collection = Literal["tuple", "list", "set", "dict"]
 Reduction = Literal["any", "all", "sum", "min", "max", "next", "sorted", "tuple", "list", "set", "frozenset", "dict"]
 
 
-@dataclass(eq=False)
+@dataclass(eq=False, repr=False)
 class Node:
     """A piece of a function. ``at``: what the user wrote for it, and where."""
 
@@ -35,6 +35,9 @@ class Node:
     def text(self) -> str:
         """The user's Python, for messages."""
         return self.at.text
+
+    def __repr__(self) -> str:
+        return f"{type(self).__name__}({self.text})"
 
 
 class Expression(Node):
@@ -51,28 +54,28 @@ Block = tuple[Statement, ...]
 # Expressions.
 
 
-@dataclass(eq=False)
+@dataclass(eq=False, repr=False)
 class Constant(Expression):
     """None, a truth value, a number or a string."""
 
     value: Any
 
 
-@dataclass(eq=False)
+@dataclass(eq=False, repr=False)
 class Local(Expression):
     """A name that this function binds, or a function or generator around it. Those that lowering makes begin with %."""
 
     name: str
 
 
-@dataclass(eq=False)
+@dataclass(eq=False, repr=False)
 class Outer(Expression):
     """A name of the module, of a closure or of Python itself: see ``Function.outer``."""
 
     name: str
 
 
-@dataclass(eq=False)
+@dataclass(eq=False, repr=False)
 class Super(Expression):
     """The model ``of``, as the classes after ``after`` in its method resolution order see it."""
 
@@ -80,7 +83,7 @@ class Super(Expression):
     after: type
 
 
-@dataclass(eq=False)
+@dataclass(eq=False, repr=False)
 class Attribute(Expression):
     """``base.name``."""
 
@@ -88,7 +91,7 @@ class Attribute(Expression):
     name: str
 
 
-@dataclass(eq=False)
+@dataclass(eq=False, repr=False)
 class Index(Expression):
     """``base[index]``."""
 
@@ -96,7 +99,7 @@ class Index(Expression):
     index: Expression
 
 
-@dataclass(eq=False)
+@dataclass(eq=False, repr=False)
 class Slice(Expression):
     """``base[lower:upper:step]``."""
 
@@ -106,14 +109,14 @@ class Slice(Expression):
     step: Expression | None
 
 
-@dataclass(eq=False)
+@dataclass(eq=False, repr=False)
 class Spread(Expression):
     """``*value``: its elements, among the items of a ``Display`` or the arguments of a ``Call``."""
 
     value: Expression
 
 
-@dataclass(eq=False)
+@dataclass(eq=False, repr=False)
 class Display(Expression):
     """A collection written out. The items of a dict are pairs of key and value."""
 
@@ -121,7 +124,7 @@ class Display(Expression):
     items: tuple[Expression, ...]
 
 
-@dataclass(eq=False)
+@dataclass(eq=False, repr=False)
 class Unary(Expression):
     """An operator on one number."""
 
@@ -129,7 +132,7 @@ class Unary(Expression):
     operand: Expression
 
 
-@dataclass(eq=False)
+@dataclass(eq=False, repr=False)
 class Binary(Expression):
     """An operator on two values."""
 
@@ -138,7 +141,7 @@ class Binary(Expression):
     right: Expression
 
 
-@dataclass(eq=False)
+@dataclass(eq=False, repr=False)
 class Compare(Expression):
     """A condition on two values; ``!=``, ``not in`` and ``is not`` are ``Not`` of one."""
 
@@ -147,21 +150,21 @@ class Compare(Expression):
     right: Expression
 
 
-@dataclass(eq=False)
+@dataclass(eq=False, repr=False)
 class Truth(Expression):
     """The condition ``bool(value)``."""
 
     value: Expression
 
 
-@dataclass(eq=False)
+@dataclass(eq=False, repr=False)
 class Not(Expression):
     """The opposite of a condition."""
 
     condition: Expression
 
 
-@dataclass(eq=False)
+@dataclass(eq=False, repr=False)
 class Junction(Expression):
     """``and`` or ``or``: the first operand that decides, or else the last; those after it are not evaluated.
 
@@ -173,7 +176,7 @@ class Junction(Expression):
     is_condition: bool
 
 
-@dataclass(eq=False)
+@dataclass(eq=False, repr=False)
 class Conditional(Expression):
     """One of two values; the other is not evaluated."""
 
@@ -182,7 +185,7 @@ class Conditional(Expression):
     otherwise: Expression
 
 
-@dataclass(eq=False)
+@dataclass(eq=False, repr=False)
 class Let(Expression):
     """Assign ``value`` to a local name of the function, then evaluate ``result``."""
 
@@ -191,7 +194,7 @@ class Let(Expression):
     result: Expression
 
 
-@dataclass(eq=False)
+@dataclass(eq=False, repr=False)
 class Lambda(Expression):
     """An inner function. Its defaults are evaluated here; it reads the names around it when it is called."""
 
@@ -199,7 +202,7 @@ class Lambda(Expression):
     defaults: tuple[tuple[str, Expression], ...]
 
 
-@dataclass(eq=False)
+@dataclass(eq=False, repr=False)
 class Call(Expression):
     """A call of something that only the model can tell, such as a method: see ``binding.bind``."""
 
@@ -208,7 +211,7 @@ class Call(Expression):
     keywords: tuple[tuple[str, Expression], ...]
 
 
-@dataclass(eq=False)
+@dataclass(eq=False, repr=False)
 class Builtin(Expression):
     """A function of Python or of the language, with an argument for each parameter: see ``library.BUILTINS``."""
 
@@ -216,7 +219,7 @@ class Builtin(Expression):
     arguments: tuple[Expression, ...]
 
 
-@dataclass(eq=False)
+@dataclass(eq=False, repr=False)
 class Clause(Node):
     """``for target in over if conditions``."""
 
@@ -225,7 +228,7 @@ class Clause(Node):
     conditions: tuple[Expression, ...]
 
 
-@dataclass(eq=False)
+@dataclass(eq=False, repr=False)
 class Generator(Expression):
     """Elements that are computed as they are asked for. The targets of its clauses are names of its own.
 
@@ -236,7 +239,7 @@ class Generator(Expression):
     element: Expression
 
 
-@dataclass(eq=False)
+@dataclass(eq=False, repr=False)
 class Reduce(Expression):
     """One value from the elements of ``over``, as by Python's function of that name; ``max(a, b)`` is over a tuple.
 
@@ -251,14 +254,14 @@ class Reduce(Expression):
     reverse: Expression | None = None
 
 
-@dataclass(eq=False)
+@dataclass(eq=False, repr=False)
 class Refused(Expression):
     """Python that the language does not have. A back end that gets here raises the mistake."""
 
     mistake: ModelMistake
 
 
-@dataclass(eq=False)
+@dataclass(eq=False, repr=False)
 class Unpack(Node):
     """Targets for the elements of a value. The one at ``star`` gets a list of those that are left over."""
 
@@ -272,7 +275,7 @@ Target = Local | Attribute | Index | Slice | Unpack | Refused
 # Statements.
 
 
-@dataclass(eq=False)
+@dataclass(eq=False, repr=False)
 class Assign(Statement):
     """``target = value``. A name that is not among the function's own is one of a function around it."""
 
@@ -280,7 +283,7 @@ class Assign(Statement):
     target: Target
 
 
-@dataclass(eq=False)
+@dataclass(eq=False, repr=False)
 class Update(Statement):
     """``target += value`` and the like. The parts of the target are evaluated once; lists and sets change in place."""
 
@@ -289,21 +292,21 @@ class Update(Statement):
     value: Expression
 
 
-@dataclass(eq=False)
+@dataclass(eq=False, repr=False)
 class Delete(Statement):
     """``del target``."""
 
     target: Index | Slice
 
 
-@dataclass(eq=False)
+@dataclass(eq=False, repr=False)
 class Evaluate(Statement):
     """An expression whose value is dropped."""
 
     value: Expression
 
 
-@dataclass(eq=False)
+@dataclass(eq=False, repr=False)
 class If(Statement):
     """One of two blocks."""
 
@@ -312,7 +315,7 @@ class If(Statement):
     otherwise: Block
 
 
-@dataclass(eq=False)
+@dataclass(eq=False, repr=False)
 class For(Statement):
     """``body`` for each element; then ``otherwise``, unless a ``Break`` has ended the loop."""
 
@@ -322,7 +325,7 @@ class For(Statement):
     otherwise: Block
 
 
-@dataclass(eq=False)
+@dataclass(eq=False, repr=False)
 class While(Statement):
     """As ``For``, while a condition holds. To begin a turn after ``MOST_WHILE_TURNS`` is a model error."""
 
@@ -335,31 +338,31 @@ MOST_WHILE_TURNS = 64
 TOO_MANY_TURNS = f"a while loop takes more than {MOST_WHILE_TURNS} turns"
 
 
-@dataclass(eq=False)
+@dataclass(eq=False, repr=False)
 class Break(Statement):
     """End the innermost loop."""
 
 
-@dataclass(eq=False)
+@dataclass(eq=False, repr=False)
 class Continue(Statement):
     """End the turn of the innermost loop."""
 
 
-@dataclass(eq=False)
+@dataclass(eq=False, repr=False)
 class Return(Statement):
     """End the function. One that gets to the end of its body returns None."""
 
     value: Expression
 
 
-@dataclass(eq=False)
+@dataclass(eq=False, repr=False)
 class Assert(Statement):
     """A model error where the condition is false, unless a guard disables the step, be it a later one."""
 
     condition: Expression
 
 
-@dataclass(eq=False)
+@dataclass(eq=False, repr=False)
 class Fail(Statement):
     """A model error that ends the step: ``raise``, or ``assert False``."""
 
@@ -369,7 +372,7 @@ class Fail(Statement):
 # Functions.
 
 
-@dataclass(eq=False)
+@dataclass(eq=False, repr=False)
 class Function(Node):
     """A function in the core language.
 

@@ -130,7 +130,7 @@ def _of_annotation(of: Any) -> Domain[Any] | None:
     if origin is Annotated:
         return declared(next((part for part in parts if isinstance(part, Domain)), parts[0]))
     if origin is Literal:
-        strings = _Strings(tuple(part for part in parts if part is not None))
+        strings = StringLiteral(tuple(part for part in parts if part is not None))
         return _OptionalOf(strings) if None in parts else strings
     if origin in (Union, UnionType):
         others = [part for part in parts if part is not type(None)]
@@ -219,7 +219,7 @@ class _EnumClass(Domain[Any]):
         return types.EnumType(self.of)
 
 
-class _Strings(Domain[str]):
+class StringLiteral(Domain[str]):
     def __init__(self, strings: tuple[Any, ...]) -> None:
         if not strings or not all(type(one) is str for one in strings):
             raise mistake_here("a Literal of something other than strings", "use a Range for numbers, or an Enum")
@@ -336,7 +336,7 @@ class Variants(Record):
             raise mistake_here("a union of types that are no dataclasses or named tuples", remedy)
         if len({cls.__name__ for cls in classes}) < len(classes):
             raise mistake_here("a union of two classes with the same name", "rename one of them")
-        self.fields = {"class": _Strings(tuple(cls.__name__ for cls in classes))}
+        self.fields = {"class": StringLiteral(tuple(cls.__name__ for cls in classes))}
         self.variants = [_class_record(cls) for cls in classes]
         self.places: list[tuple[int, ...]] = []
         written: dict[str, Any] = {}
