@@ -42,7 +42,7 @@ HINTS = [
     ("self.s = self.s | [1]", "set(...)", "self.s = self.s | set([1])"),
     ("self.out = len({[1]})", "a tuple or a frozenset", "self.out = len({(1,)}) + len({frozenset(self.s), frozenset(self.t)})"),
     ("self.out = sum(self.a)", "self.a.values() or self.a.keys()", "self.out = sum(self.a.values()) + sum(self.a.keys())"),
-    ("self.out = sum(self.a[:2])", "list(...)", "self.out = sum(list(self.a.values())[:2])"),
+    ("self.out = sum(self.a[:2])", "list(self.a.values())", "self.out = sum(list(self.a.values())[:2])"),
     ("self.out = self.Node[self.x % 3]", "list(self.Node)", "self.out = list(self.Node)[self.x % 3]"),
     ("self.out = self.s[0]", "list(...)", "self.out = list(self.s)[0]"),
     ("self.log = self.log[: self.maybe]", "self.maybe or 0", "self.log = self.log[: self.maybe or 0]"),

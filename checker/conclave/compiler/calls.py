@@ -9,6 +9,7 @@ from typing import Any
 from conclave.compiler import networks, records
 from conclave.compiler.environment import is_up
 from conclave.compiler.evaluator import Evaluator
+from conclave.compiler.iteration import listed
 from conclave.compiler.methods import call_method
 from conclave.compiler.symbolic_values import (
     Cases,
@@ -17,6 +18,7 @@ from conclave.compiler.symbolic_values import (
     Method,
     NetworkReference,
     Static,
+    Stream,
     Text,
     Value,
     describe,
@@ -42,6 +44,8 @@ _OF_NETWORKS = {"send": ("source", "target", "message"), "disconnect": ("node", 
 
 def apply(run: Evaluator, callee: Any, arguments: Sequence[Any], named: dict[str, Any], node: Node) -> Any:
     """See ``Evaluator.apply``."""
+    if any(isinstance(one, Stream) for one in arguments) and _consumes(callee):
+        arguments = [listed(run, one, node) if isinstance(one, Stream) else one for one in arguments]
     if isinstance(callee, Method):
         return _of_method(run, callee, arguments, named, node)
     if isinstance(callee, Static):
@@ -51,6 +55,14 @@ def apply(run: Evaluator, callee: Any, arguments: Sequence[Any], named: dict[str
     if isinstance(callee, Cases):
         return run.each(callee, lambda one: apply(run, one, arguments, named, node), node)
     raise run.fails(f"a call of {describe(callee)}, which is no function", "leave the parentheses out", node)
+
+
+def _consumes(callee: Any) -> bool:
+    """Whether a method goes through the iterators that it is given: once, for whichever object it is called on."""
+    if isinstance(callee, Cases):
+        return all(_consumes(one) for one, _ in callee.cases)
+    keeps = ("append", "insert", "get", "setdefault", "pop")
+    return isinstance(callee, Method) and callee.function is None and callee.name not in keeps
 
 
 def _of_method(run: Evaluator, method: Method, arguments: Sequence[Any], named: dict[str, Any], node: Node) -> Any:

@@ -136,10 +136,13 @@ class Executor:
         """A condition of which nothing is known."""
         return self.terms.cell(-next(BOXES) - 3, 0, 1, Kind.BOOL)
 
+    def _asks_parameter(self, node: core.Expression) -> bool:
+        return any(isinstance(one, core.Attribute) and one.name in self.run.model.parameters for one in core.walk(node))
+
     def _decide(self, node: core.If, rest: Block) -> bool:
         """Execute an ``if``. Where one side of it leaves, the rest of the block belongs to the other: then True."""
         condition = self.run.condition(node.condition, self.frame)
-        if condition.is_const and self.run.mistakes is not None and not self.loops:
+        if condition.is_const and self.run.mistakes is not None and self._asks_parameter(node.condition):
             condition = self._unknown()  # other parameters may switch the other side on
         if condition.is_const:
             self.block(node.then if condition.data else node.otherwise)

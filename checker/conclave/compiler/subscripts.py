@@ -130,7 +130,8 @@ def part(run: Evaluator, base: Any, bounds: Bounds, node: Slice) -> Any:
     if is_of(value, types.FifoType):
         return run.box(queues.sliced(run, value, bounds))
     if not is_sequence(value):
-        raise run.refuse(f"a slice of {describe(base)}", "make a list of its elements first: list(...)", node)
+        elements = f"{node.base.text}.values()" if is_of(value, types.MapType) else node.base.text
+        raise run.refuse(f"a slice of {describe(base)}", f"make a list of its elements first: list({elements})", node)
     found = sequences.sliced(run, value, bounds, node)
     return run.box(found) if found.kind == "list" else found
 
@@ -151,6 +152,8 @@ def delete(run: Evaluator, base: Any, where: Any, node: Index | Slice) -> None:
         (dicts.pop if is_dict(content) else lists.pop)(run, base, node, where)
     else:
         remedy = (
-            "a map keeps all its keys: assign None" if is_of(content, types.MapType) else "use discard, remove or clear"
+            "a map keeps all its keys: declare its values Optional(...), and assign None"
+            if is_of(content, types.MapType)
+            else "use discard, remove or clear"
         )
         raise run.refuse(f"del of an element of {describe(base)}", remedy, node)

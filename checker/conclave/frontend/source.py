@@ -40,6 +40,7 @@ _CHANGING = frozenset(
 )
 """The methods that change what they are called on."""
 
+_BLOCKS = frozenset({"body", "orelse", "finalbody", "handlers", "cases"})
 _LEFT_OUT = ("annotation", "ctx", "op")
 
 
@@ -183,7 +184,7 @@ def source_of(function: Callable[..., Any]) -> FunctionSource:
     if not text:
         raise ModelMistake(f"the source of {function.__qualname__} cannot be read", "keep the model in a file", place)
     try:
-        trees = _trees(text, file).get(code.co_firstlineno, [])
+        trees = _trees(text, file, code.co_name == "<lambda>").get(code.co_firstlineno, [])
         codes = _codes(text, file).get(code.co_firstlineno, [])
     except SyntaxError:
         trees, codes = [], []
@@ -219,8 +220,18 @@ def _demand_shallow(tree: ast.FunctionDef | ast.Lambda, file: str) -> None:
 
 
 @lru_cache(maxsize=256)
+def _statements(text: str, file: str) -> tuple[ast.AST, ...]:
+    """The module and all statements in it, which are a tenth of its syntax."""
+    found: list[ast.AST] = [ast.parse(text, file)]
+    for node in found:  # which grows meanwhile
+        for name in _BLOCKS.intersection(node._fields):
+            found.extend(getattr(node, name))
+    return tuple(found)
+
+
+@lru_cache(maxsize=256)
 def _syntax(text: str, file: str) -> tuple[ast.AST, ...]:
-    return _all_below([ast.parse(text, file)])
+    return _all_below(_statements(text, file)[:1])
 
 
 def _all_below(roots: Sequence[ast.AST]) -> tuple[ast.AST, ...]:
@@ -237,10 +248,10 @@ def _all_below(roots: Sequence[ast.AST]) -> tuple[ast.AST, ...]:
 
 
 @lru_cache(maxsize=256)
-def _trees(text: str, file: str) -> dict[int, list[ast.FunctionDef | ast.Lambda]]:
+def _trees(text: str, file: str, with_lambdas: bool) -> dict[int, list[ast.FunctionDef | ast.Lambda]]:
     """The functions in a text, by the line that they begin in, decorators included."""
     found: dict[int, list[ast.FunctionDef | ast.Lambda]] = {}
-    for node in _syntax(text, file):
+    for node in _syntax(text, file) if with_lambdas else _statements(text, file):
         if isinstance(node, ast.Lambda):
             found.setdefault(node.lineno, []).append(node)
         elif isinstance(node, ast.FunctionDef):
@@ -331,7 +342,7 @@ def body_of(cls: type) -> tuple[list[ast.stmt], str]:
         else:
             continue
         try:
-            syntax = _syntax("".join(linecache.getlines(file)), file)
+            syntax = _statements("".join(linecache.getlines(file)), file)
         except SyntaxError:
             continue
         for node in syntax:

@@ -28,7 +28,9 @@ def annotations_of(cls: type) -> dict[str, Any]:
         written = written.__forward_arg__ if isinstance(written, ForwardRef) else written
         scope = around | vars(sys.modules.get(owner.__module__, object))
         try:
-            found[name] = eval(written, scope) if isinstance(written, str) else written
+            for _ in range(2):  # what is written in quotes may have been made a string once more
+                written = eval(written, scope) if isinstance(written, str) else written
+            found[name] = written
         except NameError as problem:
             remedy = f"define {problem.name} above the place where {cls.__name__} is used"
             raise mistake_here(f"the type of {cls.__name__}.{name}: {problem}", remedy) from None

@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from functools import cached_property
 from typing import Any
 
-from conclave.language.types import BagType, FifoType, Leaf, Plain, RecordType, ScalarLeaf, ScalarType, SetType, Type
+from conclave.language.types import Leaf, Plain, RecordType, ScalarLeaf, ScalarType, SetType, Type
 
 
 @dataclass(frozen=True)
@@ -150,12 +150,10 @@ class UnionType(RecordType):
         return " | ".join(map(str, self.variants))
 
 
-def has_gaps(of: Type) -> bool:
-    """Whether a type has a union or a packed queue in it: engines know only roughly which leaves make a value."""
+def has_union(of: Type) -> bool:
+    """Whether a union occurs in a type: then not every combination of its fields is a value."""
     parts = of.types if isinstance(of, RecordType) else [getattr(of, "of", None)]
-    if isinstance(of, UnionType) or (isinstance(of, FifoType | BagType) and of.of.holds_queue):
-        return True
-    return any(has_gaps(part) for part in parts if isinstance(part, Type))
+    return isinstance(of, UnionType) or any(has_union(part) for part in parts if isinstance(part, Type))
 
 
 @dataclass(frozen=True)

@@ -11,7 +11,7 @@ from typing import Any
 
 from conclave.base.errors import ModelMistake
 from conclave.language import domains, types
-from conclave.language.data_types import ClassType, UnionType, has_gaps
+from conclave.language.data_types import ClassType, UnionType, has_union
 from conclave.language.domains import Domain
 from conclave.language.expressions import evaluate
 from conclave.language.types import Plain, Type
@@ -86,7 +86,7 @@ def initial_values(of: Type, initial: Any, model: Any) -> InitialValues:
                 "enlarge the type of the values",
             )
         return InitialValues(InitialKind.PERMUTATIONS, of)
-    if value is domains.Anything and has_gaps(of):  # listed, so that no engine starts with what is no value
+    if value is domains.Anything and has_union(of):  # listed, so that no engine starts with what is no value
         if of.size > MOST_WAYS:
             raise ModelMistake(f"{of} has more than {MOST_WAYS} values to start with", "list some with Among([...])")
         return InitialValues(InitialKind.LISTED, of, tuple(of.values()))

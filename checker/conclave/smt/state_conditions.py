@@ -7,7 +7,7 @@ Of initial states nothing is enumerated but the values that a model lists one by
 from __future__ import annotations
 
 from collections.abc import Sequence
-from itertools import combinations
+from itertools import combinations, pairwise
 from typing import Any
 
 import z3
@@ -16,6 +16,7 @@ from conclave.base.deadline import keep_going
 from conclave.compiler.symbolic_values import bool_leaves
 from conclave.compiler.system import TransitionSystem
 from conclave.language import types
+from conclave.language.data_types import UnionType
 from conclave.language.model import InitialKind, InitialValues
 from conclave.language.types import Type
 from conclave.smt import numbers, queue_slots
@@ -39,7 +40,9 @@ def typed(of: Type, leaves: Sequence[Translated]) -> list[Term]:
     """What must hold for the leaves to be those of a value of the type."""
     keep_going()
     if isinstance(of, types.RecordType):
-        return [p for k, part in enumerate(of.types) for p in typed(part, leaves[of.starts[k] : of.starts[k + 1]])]
+        fields = [leaves[start:end] for start, end in pairwise(of.starts)]
+        parts = [p for part, own in zip(of.types, fields, strict=True) for p in typed(part, own)]
+        return parts + _typed_union(of, fields) if isinstance(of, UnionType) else parts
     if isinstance(of, types.MapType):
         width = len(of.of.leaves)
         return [p for k in range(len(of.keys)) for p in typed(of.of, leaves[k * width : (k + 1) * width])]
@@ -60,6 +63,18 @@ def typed(of: Type, leaves: Sequence[Translated]) -> list[Term]:
     if leaf.low + (1 << leaf.width) - 1 <= bounds.high:
         return []
     return [z3.ULE(leaf.term, bounds.high - leaf.low)]
+
+
+def _typed_union(of: UnionType, fields: Sequence[Sequence[Translated]]) -> list[Term]:
+    """A value has the fields of its class, and no others."""
+    parts = []
+    for k, (variant, places) in enumerate(zip(of.variants, of.places, strict=True)):
+        own = dict(zip(places, variant.types, strict=True))
+        demands = [z3.Not(equals(fields[at][0], 0)) for at in places if own[at] != of.types[at]]
+        for at, part in enumerate(of.types[1:], start=1):
+            demands += map(equals, fields[at], part.split(part.first)) if at not in own else []
+        parts.append(z3.Implies(equals(fields[0][0], k), z3.And(demands)))
+    return parts
 
 
 def _typed_bag(of: types.BagType, slots: Sequence[Translated]) -> list[Term]:
@@ -95,23 +110,25 @@ def _typed_queue(of: types.FifoType, queue: Queue) -> list[Term]:
 
 
 def _typed_element(of: Type, packed: Number) -> list[Term]:
-    """Of an element that holds a queue nothing is demanded: see ``has_gaps``."""
-    return [] if of.holds_queue else typed(of, unpacked(of, packed))
+    """What must hold for a number to be the packed form of a value of the type."""
+    found, shift = [], 0
+    for bounds in of.scalar_leaves:  # with bounds as wide as their bits allow
+        bits = numbers.extract(packed, shift, bounds.bits) if bounds.bits else numbers.constant(0)
+        found.append(
+            Number(bits.term, bounds.low, bounds.low + bits.high) if bounds.bits else numbers.constant(bounds.low)
+        )
+        shift += bounds.bits
+    lengths: list[Term] = []
 
+    def queue(leaf: types.FifoLeaf, length: Number, places: list[Number]) -> Queue:
+        lengths.append(numbers.at_most(length, numbers.constant(leaf.capacity)))
+        used = tuple(numbers.at_most(numbers.constant(k + 1), length) for k in range(leaf.capacity))
+        return Queue(leaf.bits, used, tuple(one.term for one in places) if leaf.bits else ())
 
-def unpacked(of: Type, packed: Number) -> list[Translated]:
-    """The leaves of a value from its packed form, with bounds as wide as their bits allow."""
-    leaves: list[Translated] = []
-    shift = 0
-    for leaf, is_bool in zip(of.scalar_leaves, bool_leaves(of), strict=True):
-        if leaf.bits == 0:
-            number = numbers.constant(leaf.low)
-        else:
-            bits = numbers.extract(packed, shift, leaf.bits)
-            number = Number(bits.term, leaf.low, leaf.low + bits.high)
-        leaves.append(numbers.equal(number, numbers.constant(1)) if is_bool else number)
-        shift += leaf.bits
-    return leaves
+    pairs = zip(of.gathered(found, queue), bool_leaves(of), strict=True)
+    return lengths + typed(
+        of, [numbers.equal(leaf, numbers.constant(1)) if is_bool else leaf for leaf, is_bool in pairs]
+    )
 
 
 def equals(leaf: Translated, value: Any) -> Term:

@@ -35,6 +35,7 @@ from conclave.base.errors import UsageError
 from conclave.models.bully import Bully
 from conclave.reports.standalone import standalone_page
 from conclave.runs.interpreter import Interpreter
+from tests.language.test_data_types import Asking
 from tests.reports.browser import Browser
 from tests.reports.examples import Hasty
 
@@ -90,6 +91,18 @@ def test_steps_are_those_of_the_interpreter(chromium: Browser, tmp_path: Path) -
         assert outcome.state is not None
         state = outcome.state
         names.append(str(outcome.step))
+
+
+def test_instances_logs_and_wide_sets_are_shown_as_in_python(chromium: Browser, tmp_path: Path) -> None:
+    opened(chromium, tmp_path / "page.html", Asking, n=2)
+    interpreter = Interpreter(Asking(n=2))
+    state, names = next(interpreter.initial_states()), list[str]()
+    while outcomes := interpreter.outcomes(state):
+        found = asked(chromium, "next", {"initial": 0, "steps": names})
+        assert [one["name"] for one in found["possible"]] == [str(one.step) for one in outcomes]
+        state = outcomes[-1].state
+        names.append(str(outcomes[-1].step))
+    assert any("Answer(" in name for name in names)
 
 
 def test_a_property_is_false_only_where_it_is_asked(chromium: Browser, tmp_path: Path) -> None:

@@ -1,0 +1,167 @@
+"""Dataclasses, unions, literals, logs in messages and wide sets: in all engines as in the model's own Python."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from typing import Annotated, Literal, NamedTuple
+
+import pytest
+import z3
+
+from conclave import (
+    ANY,
+    Anything,
+    Fifo,
+    Map,
+    Model,
+    Network,
+    Param,
+    Range,
+    Set,
+    Var,
+    check,
+    invariant,
+    receive,
+    rule,
+    when,
+)
+from conclave.compiler.compile import compile_model
+from conclave.language.properties import invariants_of
+from conclave.language.types import FifoType
+from conclave.runs.interpreter import Interpreter
+from conclave.search.symmetry.quotient_search import QuotientSearch
+from conclave.smt.queue_slots import Queue
+from conclave.smt.state_conditions import typed
+from tests.breadth_first import search
+from tests.compiler.comparing import system_differs
+from tests.language.snippets import body, expect
+from tests.search.symmetry.test_quotient_search import both, told
+
+
+class Asking(Model):
+    """Each node asks another one, and gets its log."""
+
+    n = Param(3)
+    Node = Range(n)
+
+    class Ask(NamedTuple):
+        who: Node  # noqa: F821
+        type: Literal["soon", "now"] = "now"
+
+    @dataclass(frozen=True)
+    class Answer:
+        log: Annotated[tuple, Fifo(Node, capacity=2)]  # noqa: F821
+
+    @dataclass(frozen=True)
+    class Nothing:
+        pass
+
+    @dataclass
+    class Peer:
+        asked: bool = False
+        type: Literal["new", "old"] = "old"
+
+    peer = Map(Node, Peer)
+    log = Map(Node, Fifo(Node, capacity=2))
+    last = Map(Node, Ask | Answer | Nothing | None)
+    pairs = Set(tuple[Node, Node, Range(16)])
+    net = Network(Node, carries=Ask | Answer | Nothing, order=ANY, capacity=2)
+
+    @rule(i=Node, j=Node)
+    def ask(self, i, j):
+        me = self.peer[i]
+        when(not me.asked and me.type == "old" and i != j)
+        me.asked = True
+        self.net.send(i, j, self.Ask(i))
+
+    @receive(net)
+    def on_message(self, i, sender, message):
+        self.last[i] = message
+        match message:
+            case self.Ask(who, "now"):
+                self.pairs.add((i, who, 15))
+                self.log[i].append(who)
+                self.net.send(i, who, self.Answer(self.log[i]) if self.peer[i].asked else self.Nothing())
+
+    @invariant
+    def own_question_is_last(self):
+        return all(m.log[-1] == i for i, m in self.last.items() if isinstance(m, self.Answer))
+
+    @invariant
+    def few(self):
+        return len(self.pairs) < 2
+
+
+def test_compiled_steps_are_those_of_the_interpreter() -> None:
+    model = Asking(n=2)
+    problem, figures = system_differs(compile_model(model), Interpreter(model), invariants_of(model), 100)
+    assert not problem and figures["states"] > 15
+
+
+@pytest.mark.parametrize("engine", ["explorer", "bmc"])
+def test_engines_find_what_the_interpreter_finds(engine: str) -> None:
+    model = Asking(n=2)
+    expected, run = (
+        search(Interpreter(model), invariants_of(model), 1000),
+        check(model, engine=engine, properties=["few"] * (engine == "bmc")),
+    )
+    assert {name: len(one.trace) for name, one in run.violated.items()} == {"few": expected.violated["few"][0]}
+    assert engine == "bmc" or run.figures.states == expected.states
+
+
+def test_symmetry_reduction_counts_the_same_states(monkeypatch: pytest.MonkeyPatch) -> None:
+    whole, reduced = both(Asking(n=2), [], monkeypatch)
+    assert isinstance(reduced.search, QuotientSearch)
+    assert told(reduced) == told(whole)
+
+
+def test_the_values_of_a_union_are_numbered_and_packed() -> None:
+    of = Asking(n=2).networks["net"].carries
+    values = list(of.values())
+    assert len(values) == len(set(values)) == of.size == 2 * 2 + (1 + 2 + 4) + 1
+    assert all(of.contains(one) and of.unpack(of.pack(one)) == one for one in values)
+    assert [of.show(one) for one in (values[0], values[-2], values[-1])] == [
+        "Ask(who=0, type=soon)",
+        "Answer(log=<1, 1>)",
+        "Nothing()",
+    ]
+
+
+def test_solvers_take_exactly_the_values_of_a_union_for_well_typed() -> None:
+    of = Asking(n=3).networks["net"].carries
+    packed = z3.BitVec("packed", of.bits)
+    queue = Queue(of.bits, (z3.BoolVal(True),), (packed,))
+    solver = z3.Solver()
+    solver.add(z3.And(typed(FifoType(of, 1), [queue])) != z3.Or([packed == of.pack(one) for one in of.values()]))
+    assert solver.check() == z3.unsat
+
+
+def test_anything_of_a_union_is_one_of_its_classes() -> None:
+    class Start(Model):
+        n = Asking.n
+        message = Var(Asking.Ask | Asking.Nothing, initial=Anything)
+        seen = Set(Asking.Ask | Asking.Nothing)
+
+        @rule
+        def note(self):
+            self.seen.add(self.message)
+
+    assert check(Start, n=2, engine="explorer").figures.states == 2 * (2 * 2 + 1)
+
+
+CLASSES = f"__name__ = {__name__!r}\nfrom dataclasses import dataclass\nfrom typing import Literal\n"
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        "x = Var(Literal[1, 2])  #! a Literal of something other than strings | Range",
+        "x = Var(str)  #! str is not a type | Literal[",
+        "x = Var(Status | bool)  #! no dataclasses or named tuples | Ping | Pong",
+        "@dataclass\nclass A:\n    b: 'B'\nx = Var(A)  #! the type of A.b | define B above",
+        "@dataclass\nclass A:\n    a: 'A | None'\nx = Var(A)  #! A contains itself | Fifo",
+        "@dataclass\nclass A:\n    a: bool\n    def __post_init__(self): ...\nx = Var(A)  #! __post_init__ | remove",
+    ],
+)
+def test_what_is_no_type_is_refused(text: str) -> None:
+    expect(CLASSES + body(text))
