@@ -33,7 +33,6 @@ which its servers have.
 
 from __future__ import annotations
 
-from collections.abc import Iterable
 from enum import Enum
 from functools import reduce
 from operator import or_
@@ -54,12 +53,10 @@ from conclave import (
     Set,
     atom,
     eventually_always,
-    ever,
     fault,
     implies,
     initial,
     invariant,
-    lemma,
     receive,
     rule,
     step,
@@ -69,6 +66,7 @@ from conclave import (
 from conclave.language.additions import added
 from conclave.language.properties import told_by
 from conclave.language.rules import RuleKind
+from conclave.specs.proofs import ProofIn
 
 
 class Role(Enum):
@@ -380,73 +378,6 @@ class Raft(Election):
             for i in self.Node
         )
 
-    # Why it is so, whatever n is: conclave run raft --engine every-n
-
-    @lemma
-    def one_vote_in_a_term(self) -> bool:
-        """A node votes once in a term, and remembers its last vote."""
-        return all(
-            vote.term <= self.term[i]
-            and (vote.term < self.term[i] or vote.voted_for == self.voted_for[i])
-            and all(vote.voted_for == other.voted_for for other in self.votes_of(i) if vote.term == other.term)
-            for i in self.Node
-            for vote in self.votes_of(i)
-        )
-
-    @lemma
-    def requests_tell_the_log(self) -> bool:
-        """A request for a vote tells the log of its sender."""
-        return all(
-            message.log == self.log[i]
-            for i in self.Node
-            for j in self.Node
-            for message in self.net.between(i, j)
-            if message.kind == Kind.VOTE
-        )
-
-    @lemma
-    def no_vote_for_older_logs(self) -> bool:
-        """Nobody votes for a node whose log is less fresh than its own."""
-        return all(self.log[vote.voted_for] >= self.log[i] for i in self.Node for vote in self.votes_of(i))
-
-    @lemma
-    def answers_are_votes(self) -> bool:
-        """Who grants a vote has voted so."""
-        return all(
-            self.has_voted(j, message.term, i)
-            for i in self.Node
-            for j in self.Node
-            for message in self.net.between(j, i)
-            if message.kind == Kind.VOTE_RESP
-        )
-
-    @lemma
-    def candidates_count_votes(self) -> bool:
-        """Whoever a candidate counts has voted for it."""
-        return all(
-            self.has_voted(j, self.term[i], i)
-            for i in self.Node
-            if self.role[i] == Role.CANDIDATE
-            for j in self.votes[i]
-        )
-
-    @lemma
-    def leaders_are_elected(self) -> bool:
-        """A majority has voted for a leader in its term."""
-        return all(
-            2 * sum(self.has_voted(j, self.term[i], i) for j in self.Node) > self.n
-            for i in self.Node
-            if self.role[i] == Role.LEADER
-        )
-
-    def votes_of(self, i: int) -> Iterable[Record]:
-        """All votes that a node has ever given, each with its term."""
-        return ever(self.term[i], self.voted_for[i])
-
-    def has_voted(self, i: int, term: int, candidate: int) -> bool:
-        """Whether a node has ever voted for a candidate in a term."""
-        return any(vote.term == term and vote.voted_for == candidate for vote in self.votes_of(i))
-
     @temporal(otherwise="leaders come and go forever, or none can commit")
     def lasting_leader(self) -> Formula:
         """If faults stop and a leader can be elected, one node eventually leads a majority permanently."""
@@ -455,3 +386,6 @@ class Raft(Election):
             eventually_always(atom(Raft.leads_a_quorum, arguments=(i,)) | ~atom(Raft.can_elect)) for i in self.Node
         ]
         return implies(eventually_always(~faults), reduce(or_, lasts))
+
+    # Why a term has one leader, whatever n is: specs/proofs/raft.py
+    __proof__ = ProofIn("raft", globals())

@@ -31,9 +31,10 @@ from __future__ import annotations
 
 from enum import Enum
 
-from conclave import UNLIMITED, Election, Map, Network, Optional, Param, Range, Record, Set, lemma, receive, rule, when
+from conclave import UNLIMITED, Election, Map, Network, Optional, Param, Range, Record, Set, receive, rule, when
 from conclave.errors import UsageError
 from conclave.language.partitions import Topology
+from conclave.specs.proofs import ProofIn
 
 
 class Beginning(Enum):
@@ -236,45 +237,5 @@ class Ring(Election):
         """No higher node is up."""
         return not any(j > i and self.is_alive(j) for j in self.Node)
 
-    # Why there is one leader, whatever n is: conclave run ring --engine every-n --property uniqueness
-
-    @lemma
-    def nobody_is_skipped(self) -> bool:
-        """The list of ELECTION has all live nodes between any node on it and the receiver.
-
-        So it is complete when it comes back to a node on it.
-        """
-        return all(
-            k in message.passed
-            for i in self.Node
-            for j in self.Node
-            for message in self.net.between(i, j)
-            if message.kind == Kind.ELECTION
-            for first in message.passed
-            for k in self.Node
-            if self.alive[k] and self.nodes_between(first, k) < self.nodes_between(first, j)
-        )
-
-    @lemma
-    def the_highest_is_announced(self) -> bool:
-        """COORDINATOR names no node below a live one, since it names the highest of a complete list."""
-        return all(
-            self.is_highest(message.leader)
-            for i in self.Node
-            for j in self.Node
-            for message in self.net.between(i, j)
-            if message.kind == Kind.COORDINATOR
-        )
-
-    @lemma
-    def the_highest_is_followed(self) -> bool:
-        """No node follows a leader below a live node. Of two live leaders, one would be below the other."""
-        return all(self.leader[i] is None or self.is_highest(self.leader[i]) for i in self.Node)
-
-    def is_highest(self, i: int | None) -> bool:
-        """Whether a node is there, and no live one above it."""
-        return i is not None and self.is_rightful(i)
-
-    def nodes_between(self, i: int, j: int) -> int:
-        """How many nodes a message comes by on its way from ``i`` to ``j``; from a node to itself, all others."""
-        return (j - i - 1) % self.n
+    # Why there is one leader, whatever n is: specs/proofs/ring.py
+    __proof__ = ProofIn("ring", globals())

@@ -23,6 +23,7 @@ _PACKAGE = str(Path(__file__).parent.parent) + os.sep
 SHIPPED = tuple(f"{_PACKAGE}{name}{os.sep}" for name in ("models", "specs"))
 """Where the shipped elections and what is claimed of them are."""
 
+_PROOFS = f"{SHIPPED[1]}proofs{os.sep}"
 _ENVIRONMENT = tuple(
     f"{_PACKAGE}language{os.sep}{name}.py"
     for name in ("crashes", "clocks", "partitions", "detector", "links", "election", "party_crashes")
@@ -36,7 +37,7 @@ def is_tool(file: str) -> bool:
 
 def is_environment(file: str) -> bool:
     """Whether a file holds what all models share: what may go wrong around them, and what is claimed of them."""
-    return file in _ENVIRONMENT or file.startswith(SHIPPED[1])
+    return file in _ENVIRONMENT or (file.startswith(SHIPPED[1]) and not file.startswith(_PROOFS))
 
 
 def here() -> Position | None:
