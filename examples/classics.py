@@ -34,7 +34,7 @@ class ChangRoberts(Actor):
         self.cancel_timer("stand")
         self.send((self.me + 1) % self.n, identity)
 
-    def is_rightful(self, actors):
+    def is_rightful(self):
         return self.me == 0
 
 

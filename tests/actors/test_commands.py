@@ -216,3 +216,17 @@ def test_handlers_that_do_not_fit_are_refused():
             check(kind)
     with pytest.raises(UsageError, match="did you mean stores_first"):
         check(Votes, store_first=False)
+
+
+def test_validity_asks_a_leader_alone_or_beside_the_others():
+    class Alone(Votes):
+        def is_rightful(self):
+            return self.me == 1
+
+    class Beside(Votes):
+        def is_rightful(self, actors):
+            return self.me == min(one.me for one in actors) + 1
+
+    for kind in (Alone, Beside):
+        assert check(kind, properties="validity", n=2).holds
+        assert "node 2 leads" in check(kind, properties="validity", n=3).violated["validity"].reason

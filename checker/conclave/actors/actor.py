@@ -139,7 +139,10 @@ class Actor:
         return True
 
     def is_rightful(self, actors: Actors) -> bool:
-        """Whether the algorithm allows this node to lead: what *validity* asks of a leader."""
+        """Whether the algorithm allows this node to lead: what *validity* asks of a leader.
+
+        If it does not look at others, leave the parameter ``actors`` out: that is faster.
+        """
         return True
 
     def awaits_message(self, timer: Any, source: int, target: int, message: Any) -> bool:
@@ -206,6 +209,18 @@ def defines(kind: type[Actor], name: str) -> bool:
     """Whether a class has a method of its own in place of that of ``Actor``."""
     method = getattr(kind, name)
     return callable(method) and not isinstance(method, type) and method is not getattr(Actor, name)
+
+
+def is_rightful_alone(kind: type[Actor]) -> bool:
+    """Whether a class has an ``is_rightful`` that takes no other actors."""
+    return defines(kind, "is_rightful") and kind.is_rightful.__code__.co_argcount == 1
+
+
+def view_of(actor: Any) -> tuple[Any, Any, bool]:
+    """What the properties of an election read: the leader, the term, and whether it may lead as far as it can tell."""
+    leader = actor.leader
+    is_asked = leader == actor.me and is_rightful_alone(type(actor))
+    return leader, actor.term, not is_asked or bool(actor.is_rightful())
 
 
 def state_of(actor: Actor) -> Any:

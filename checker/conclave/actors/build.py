@@ -8,7 +8,7 @@ from dataclasses import replace
 from functools import lru_cache, partial
 from typing import Any
 
-from conclave.actors.actor import Actor, defines
+from conclave.actors.actor import Actor, defines, is_rightful_alone
 from conclave.actors.cast import Cast, cast_of, declarations
 from conclave.actors.local import Behavior, Local, Outcome
 from conclave.actors.model import ActorSystem
@@ -194,6 +194,7 @@ def _bound(root: Any, numbering: Numbering, values: dict[str, Any], given: dict[
         "ticking": tuple(timer in shape.timed for timer in range(shape.timers)),
         "waiting": tuple(timer in shape.untimed for timer in range(shape.timers)),
         "has_bound": any(defines(one, "is_within") for one in cast.kinds),
+        "is_rightful_alone": is_rightful_alone(kind),
         "has_rightful": defines(kind, "is_rightful"),
         "announces": bool(kind.announces),
         "needs_majority": bool(kind.needs_majority),
@@ -212,7 +213,7 @@ def _bound(root: Any, numbering: Numbering, values: dict[str, Any], given: dict[
 def _first_capacity(numbering: Numbering, values: Mapping[str, Any]) -> int:
     """A guess. Random runs seldom fill a link as far as the worst run does; in a bag, each place is code of its own."""
     longest = numbering.longest_link
-    guess = min(longest + 1 if values["order"] is ANY else 2 * longest, 16)
+    guess = min(longest + (1 if values["order"] is ANY else 4), 16)
     return int(min(guess, values["room"] or guess) + max(values["duplicates"], 0))
 
 

@@ -16,7 +16,7 @@ from copy import deepcopy
 from dataclasses import dataclass, field
 from typing import Any, NamedTuple
 
-from conclave.actors.actor import defines, state_of
+from conclave.actors.actor import defines, state_of, view_of
 from conclave.actors.cast import Cast
 from conclave.actors.frames import Unseen
 from conclave.actors.process import Event, Kind, Message, Move, Process, disk_picture
@@ -52,6 +52,7 @@ class Local:
     timers: dict[Hashable, bool]
     leader: int | None
     term: int
+    is_rightful: bool
     steps: dict[Event, Step] = field(default_factory=dict)
 
     def history(self) -> list[Move]:
@@ -191,7 +192,7 @@ class Behavior:
         actor = process.actor
         if actor is None:
             return True
-        leader, term, is_within = actor.leader, actor.term, bool(actor.is_within())
+        (leader, term, _), is_within = view_of(actor), bool(actor.is_within())
         state_of(actor)
         sys.setprofile(None)  # the actor's code has run
         if leader is not None and (
@@ -281,7 +282,7 @@ class Behavior:
         work, key, actor = self.work, self.key(process), process.actor
         found = self.states.get(key)
         if found is None:
-            view = (None, 0) if actor is None else (actor.leader, int(actor.term))
+            view = (None, 0, True) if actor is None else view_of(actor)
             depth, timers = 0 if parent is None else parent.depth + 1, dict(process.timers)
             found = self.states[key] = Local(
                 process.me, key, parent, move, depth, self.work - work, actor is not None, timers, *view

@@ -9,7 +9,20 @@ from collections.abc import Mapping
 from typing import TYPE_CHECKING, Any, ClassVar
 
 from conclave.actors.numbering import Sort
-from conclave.actors.tables import AFTER, LEADER, POSSIBLE, RUNNING, TERM, TICKS, TIMED, TIMERS, UNTIMED, WITHIN, Tables
+from conclave.actors.tables import (
+    AFTER,
+    LEADER,
+    POSSIBLE,
+    RIGHTFUL,
+    RUNNING,
+    TERM,
+    TICKS,
+    TIMED,
+    TIMERS,
+    UNTIMED,
+    WITHIN,
+    Tables,
+)
 from conclave.language.domains import Domain, Map, Range
 from conclave.language.election import Election
 from conclave.language.network import Network
@@ -77,6 +90,7 @@ class ActorSystem(Election):
         _watched: ClassVar[tuple[tuple[tuple[int, ...], ...], ...]]
         """By actor and timer, the other actors that it may wait for."""
         _has_bound: ClassVar[bool]
+        _is_rightful_alone: ClassVar[bool]
         _has_rightful: ClassVar[bool]
         _announces: ClassVar[bool]
         _needs_majority: ClassVar[bool]
@@ -281,6 +295,8 @@ class ActorSystem(Election):
         return self._view(i, TERM)
 
     def is_rightful(self, i: int) -> bool:
+        if self._is_rightful_alone:
+            return self._view(i, RIGHTFUL) == 1
         return not self._has_rightful or self._answer(0, i)
 
     def announces(self) -> bool:

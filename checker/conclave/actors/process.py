@@ -10,7 +10,7 @@ from dataclasses import dataclass
 from enum import Enum, IntEnum
 from typing import Any, NamedTuple
 
-from conclave.actors.actor import state_of
+from conclave.actors.actor import state_of, view_of
 from conclave.actors.cast import Cast
 from conclave.actors.runtime import Awaited, Runtime
 from conclave.actors.snapshot import Snapshot
@@ -122,7 +122,7 @@ class Process(Runtime):
         own: Hashable = self.has_started
         if actor is not None:
             state = actor if is_whole else state_of(actor)
-            own = snapshot.attributes(actor) if state is actor else of(state), of((actor.leader, actor.term))
+            own = snapshot.attributes(actor) if state is actor else of(state), of(view_of(actor))
         rest = of((self.disk, self.task, self.mailbox)), self.waiting, self.request_number
         return self.me, frozenset(self.timers.items()), own, rest
 

@@ -23,7 +23,7 @@ TABLES = Size("tables")
 
 POSSIBLE, WITHIN, AFTER, TICKS = range(4)
 """The fields of a step. After one for the ticks of each timer come the messages."""
-RUNNING, LEADER, TERM, TIMERS = range(4)
+RUNNING, LEADER, TERM, RIGHTFUL, TIMERS = range(5)
 """The fields of a view. After one for each timer come those for messages that timers wait for."""
 OFF, UNTIMED, TIMED = range(3)
 
@@ -69,7 +69,7 @@ class Tables:
             tuple(tuple(j for j in range(size) if (i, timer, j) in shape.watched) for timer in range(shape.timers))
             for i in range(size)
         )
-        widths = [1, size.bit_length(), 31, *[2] * shape.timers, *[1] * len(self._awaited)]
+        widths = [1, size.bit_length(), 31, 1, *[2] * shape.timers, *[1] * len(self._awaited)]
         self.views = Table(self._view, widths, is_total=True)
         self.pairs = Table(self._pair, [1] * shape.timers, "awaits_actor raises an exception")
         self.folds = _folds(size, state_bits)
@@ -124,7 +124,8 @@ class Tables:
             me == local.me and self.behavior.awaits(local, names[timer], (source, target, numbering.messages[message]))
             for me, timer, source, target, message in self._awaited
         ]
-        return [local.is_running, 0 if local.leader is None else local.leader + 1, local.term, *timers, *awaited]
+        leader = 0 if local.leader is None else local.leader + 1
+        return [local.is_running, leader, local.term, local.is_rightful, *timers, *awaited]
 
     def _pair(self, key: int) -> list[int]:
         local, other = (self.numbering.states[number] for number in divmod(key, self.shape.states))
