@@ -93,6 +93,7 @@ def test_diff(run, tmp_path):
     assert status == 1 and "Possible only in the new version" in text
 
 
+@pytest.mark.full
 def test_simulate_and_graph(run, tmp_path):
     assert "✗ uniqueness" in run("run", *LOSSY, "--engine", "simulate", "--runs", "200")[1]
     states = check("./highest.py", n=2, losses=1).figures.states
@@ -163,6 +164,7 @@ def test_a_crash_between_a_message_and_a_write():
         assert_holds(Votes, "votes are stored", stores_first=False, crashes=1)
 
 
+@pytest.mark.full
 def test_invariants_over_more_states_than_fit_into_a_key(monkeypatch):
     asked = {"properties": "votes are stored", "stores_first": False, "crashes": 1, "n": 4}
     plain = check(Votes, **asked)

@@ -22,7 +22,9 @@ PAIRS = [
     ("Ring", "ring", 2, {}),
 ]
 CASES = [
-    pytest.param(*pair, faults, id=f"{pair[1]} {faults}", marks=[] if k == 2 * j else [pytest.mark.full])
+    pytest.param(
+        *pair, faults, id=f"{pair[1]} {faults}", marks=[] if k == j == 0 or (k, j) == (4, 2) else [pytest.mark.full]
+    )
     for j, pair in enumerate(PAIRS)
     for k, faults in enumerate(FAULTS)
 ]

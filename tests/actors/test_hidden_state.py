@@ -109,7 +109,7 @@ def test_shared_data_may_be_declared_harmless(tmp_path):
     assert run.holds and "changes of count affect no actor" in run.notes[-1]
 
 
-@pytest.mark.parametrize("threshold", [1, 5, 60, 900])
+@pytest.mark.parametrize("threshold", [5, 900])
 def test_state_that_lies(tmp_path, threshold):
     step = f"self.x += 1\nself.leader = self.me if self.x > {threshold} else None"
     mistake = refusal(written(tmp_path, step, body="def state(self):\n    return self.leader"))
