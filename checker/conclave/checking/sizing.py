@@ -52,7 +52,16 @@ def with_found_sizes(request: Request, engine: str) -> Run:
 
 def fitted(model: Model) -> Model:
     """The model with sizes that suffice, as far as a search of some seconds tells: for those who compile it."""
-    return _Sizing(_aside(Request(model)), EXPLORER).answer().model if open_sizes(model) else model
+    return fitted_with_doubt(model)[0]
+
+
+def fitted_with_doubt(model: Model) -> tuple[Model, str]:
+    """The same, and why the sizes may not suffice; empty if they do."""
+    if not open_sizes(model):
+        return model, ""
+    run = _Sizing(_aside(Request(model)), EXPLORER).answer()
+    verdict = run.verdict(NO_MODEL_ERROR.name)
+    return run.model, verdict.reason if verdict.outcome is Outcome.UNKNOWN else ""
 
 
 def with_needed_sizes(request: Request, run: Run) -> Run:

@@ -194,7 +194,7 @@ def conformance(
     """
     __tracebackhide__ = True
     from conclave.base.errors import ConclaveError
-    from conclave.checking.sizing import fitted
+    from conclave.checking.sizing import fitted_with_doubt
     from conclave.systems.conformance.conform import conform
     from conclave.systems.conformance.failure_text import failure_text
     from conclave.systems.conformance.pair import Pair
@@ -203,7 +203,8 @@ def conformance(
 
     try:
         name, kind = _found(model)
-        pair = Pair(fitted(_bound(model, name, kind, parameters)), system)
+        bound, doubt = fitted_with_doubt(_bound(model, name, kind, parameters))
+        pair = Pair(bound, system, doubt)
         found = conform(pair, name, steps, runs) if run is None else follow(pair, start or {}, run)
     except ConclaveError as mistake:
         raise mistake.with_traceback(None) from None  # what matters is where it was asked

@@ -7,8 +7,9 @@ from dataclasses import fields, is_dataclass
 from enum import Enum
 from typing import Any
 
-from conclave.base.errors import ModelFault
+from conclave.base.errors import ModelFault, UsageError
 from conclave.language import types
+from conclave.language.data_types import ClassType, UnionType
 from conclave.language.types import Plain, Type
 from conclave.language.values import View, lower
 
@@ -32,12 +33,15 @@ def meaning(of: Type, value: Any, held: Plain = UNKNOWN) -> Plain:
         return None if value is None else meaning(of.of, value, UNKNOWN if held is None else held)
     if isinstance(of, types.EnumType):
         return _member(of, value)
+    if isinstance(of, UnionType):
+        return _variant(of, value, held)
     if isinstance(of, types.RecordType):
         return _parts(dict(of.fields), _fields(of, value), held, of)
     if isinstance(of, types.MapType):
         return _parts(dict.fromkeys(of.keys, of.of), _keyed(of, value), held, of)
     if of.is_scalar:
-        if not of.contains(value):
+        is_open = isinstance(of, types.IntType) and of.is_open and type(value) is int
+        if not is_open and not of.contains(value):
             raise _misfit(of, value)
         return value
     found = [meaning(of.of, one) for one in _elements(of, value)]  # type: ignore[attr-defined]
@@ -59,6 +63,27 @@ def _member(of: types.EnumType, value: Any) -> Plain:
     if not isinstance(name, str) or name not in of.of.__members__:
         raise _misfit(of, value)
     return of.of[name]
+
+
+def _variant(of: UnionType, value: Any, held: Plain) -> Plain:
+    """A value of one of several classes: that of the same name, or else the only one that has the fields."""
+    told = dict(_fields(of, value))
+    name = told.pop("class", type(value).__name__)
+    fitting = [one for one in of.variants if one.cls.__name__ == name]
+    if not fitting and "class" not in _fields(of, value):
+        fitting = [one for one in of.variants if set(told) == set(one.names)]
+        fitting = fitting or [one for one in of.variants if set(told) <= set(one.names)]
+    if not fitting:
+        raise _misfit(of, value)
+    if len(fitting) > 1:
+        names = [one.cls.__name__ for one in fitting]
+        raise UsageError(
+            f"{value!r} may be {' or '.join(names)}: use a class of that name, or a dictionary with "
+            f'"class": "{names[0]}"'
+        )
+    known, own = (None, UNKNOWN) if held is UNKNOWN else of.variant(held)
+    (one,) = fitting
+    return of.of_variant(of.variants.index(one), meaning(one, told, own if known == one else UNKNOWN))
 
 
 def _parts(types_: Mapping[Any, Type], told: Mapping[Any, Any], held: Plain, of: Type) -> Plain:
@@ -84,6 +109,13 @@ def _fields(of: Type, value: Any) -> Mapping[str, Any]:
     if hasattr(value, "_asdict"):
         named: Mapping[str, Any] = value._asdict()
         return named
+    if (
+        isinstance(of, ClassType)
+        and of.cls is tuple
+        and isinstance(value, tuple | list)
+        and len(value) == len(of.names)
+    ):
+        return dict(zip(of.names, value, strict=True))
     raise _misfit(of, value)
 
 

@@ -7,7 +7,8 @@ from collections.abc import Iterable, Iterator
 from typing import Any
 
 from conclave.language.model import Model, State
-from conclave.language.network import Order
+from conclave.language.names_read import is_mentioned
+from conclave.language.network import Links, Order
 from conclave.language.types import Plain
 from conclave.language.values import show
 from conclave.runs.interpreter import Message
@@ -103,12 +104,18 @@ class Messages:
     def _is_full(self, state: State, source: Plain, target: Plain) -> bool:
         """Whether a link has no room for more."""
         return any(
-            not links.forgets_nothing
+            self._has_limit(links)
             and source in links.node
             and target in links.node
             and len(self._on_link(state, (name, source, target))) == links.capacity
             for name, links in self._model.networks.items()
         )
+
+    def _has_limit(self, links: Links) -> bool:
+        """Whether links can be full. Without a capacity, only in a model that counts and never sends a second one."""
+        if links.is_open:
+            return links.capacity == 1 and any(is_mentioned(type(self._model), name) for name in ("count", "between"))
+        return not links.forgets_nothing
 
     def settle(self, state: State) -> None:
         """Where system and model agree: forget what is no more on its way; what a link has doubled is there twice."""

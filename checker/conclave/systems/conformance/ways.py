@@ -9,10 +9,12 @@ import numpy as np
 from conclave.base.errors import UsageError
 from conclave.compiler.compile import compile_model
 from conclave.language.model import Model, State
+from conclave.language.sizes import Overflow
 from conclave.language.steps import Step
 from conclave.native.compiled import compile_native
 from conclave.native.successors import successors
 from conclave.runs.horizon import HORIZONS
+from conclave.runs.interpreter import Interpreter
 
 Place = bytes
 """A packed state."""
@@ -33,7 +35,8 @@ class Ways:
     states to be listed.
     """
 
-    def __init__(self, model: Model) -> None:
+    def __init__(self, model: Model, doubt: str = "") -> None:
+        self._model, self._doubt = model, doubt
         self._native = compile_native(compile_model(model, []))
         self._kinds = np.zeros(self._native.system.labels + 1, np.uint32)
         self._known: dict[Place, tuple[Way, ...]] = {}
@@ -51,11 +54,19 @@ class Ways:
             self._known[place] = self._look(place)
         return self._known[place]
 
+    def _why_no_way(self, state: State) -> str:
+        interpreter = Interpreter(self._model)
+        for step in interpreter.possible(state):
+            outcome = interpreter.perform(state, step)
+            if outcome is not None and isinstance(outcome.fault, Overflow) and outcome.fault.size.is_open:
+                return f"a run needs more room than was found for the model: {self._doubt or outcome.fault.problem}"
+        return "the model has a model error: conclave run shows where. Fix it first"
+
     def _look(self, place: Place) -> tuple[Way, ...]:
         native, words = self._native, np.frombuffer(place, np.uint64)
         found = successors(native.step, words, native.fanout, self._kinds.ctypes.data)
         if found is None:
-            raise UsageError("the model has a model error: conclave run shows where. Fix it first")
+            raise UsageError(self._why_no_way(self.state(place)))
         cells = native.layout.unpack(words)
         steps = [native.system.step(label, cells) for label in found[1].tolist()]
         ways = (Way(step, target.tobytes()) for step, target in zip(steps, found[0], strict=True))
