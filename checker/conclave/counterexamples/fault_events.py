@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator
 
 from conclave.counterexamples.why_lasso import names_of
+from conclave.language.data_types import ClassType, UnionType
 from conclave.language.model import State
 from conclave.language.tables import has_tables
 from conclave.language.types import Plain
@@ -44,7 +45,8 @@ class Plights:
     def said(self, message: Message) -> str:
         """``VOTE (term=1)``; a message without a name by its content: ``the message 3``."""
         words = content_words(self.model, message)
-        if has_tables(self.model):  # the words are the repr of a Python object
+        is_class = isinstance(self.model.networks[message.network].carries, ClassType | UnionType)
+        if is_class or has_tables(self.model):  # the words are the repr of a Python object
             return f"the message {words}" if not words[:1].isalpha() else words
         kind, _, rest = words.partition(", ")
         if "=" in kind or kind.lstrip("-").isdigit() or kind in ("True", "False"):
