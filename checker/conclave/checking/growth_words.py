@@ -10,9 +10,13 @@ from conclave.frontend.source import source_of
 from conclave.language.model import Action, Model, Rule
 from conclave.language.network import Order
 from conclave.language.sizes import NEGATIVE
+from conclave.runs.increases import Increase
 from conclave.runs.pumping import Pump
 
 _INSIDE = "an element of "
+_COUNTER = (
+    "Or, if the number is only compared, copied and increased, declare Term = Counter() and use it in place of int"
+)
 
 
 def growth_in_words(pump: Pump, model: Model) -> str:
@@ -55,16 +59,36 @@ def _for_variable(pump: Pump) -> str:
     node = "i" if rule.actor is None else names[rule.actor]
     own = "self." + place.partition("[")[0] + f"[{node}]" * place.count("[") + place.rpartition("]")[2] * ("]" in place)
     where = f"To bound the model, begin {rule.name} with"
+    if pump.increases:
+        first, *others = pump.increases
+        is_plain = not others and not rule.network and (first.function, first.number) == (rule.name, own)
+        lines = " and ".join(f"{_bound(one)} before line {one.line} (in {one.function})" for one in pump.increases)
+        remedy = f"{where} {_bound(first)}" if is_plain and _is_unconditional(first, rule) else ""
+        remedy = remedy or f"To bound the model, write {lines}"
+        return remedy if pump.size.name == NEGATIVE else f"{remedy}. {_COUNTER}"
     if place.startswith(_INSIDE):
         return f"To bound the model, write within(x < 3) in {rule.name}, where x is the number that it increases"
     if pump.size.keyword:
         return f"{where} within(len({own}) < 3)"
     if pump.size.name == NEGATIVE:
         return f"{where} within({own} > -3)"
-    return (
-        f"{where} within({own} < 3). Or, if the number is only compared, copied and increased, declare "
-        "Term = Counter() and use it in place of int"
-    )
+    return f"{where} within({own} < 3). {_COUNTER}"
+
+
+def _bound(one: Increase) -> str:
+    """A bound that lets the number move a few times."""
+    if one.is_falling:
+        return f"within({one.number} > {-3 if one.first > -3 else one.first - 3})"
+    return f"within({one.number} < {3 if one.first < 3 else one.first + 3})"
+
+
+def _is_unconditional(one: Increase, rule: Rule) -> bool:
+    """Whether every step of the rule increases the number, so that the bound may stand at its beginning."""
+    if rule.function is None:
+        return False
+    source = source_of(rule.function)
+    returns = any(isinstance(node, ast.Return) for node in source.nodes)
+    return not returns and any(source.position(node).line == one.line for node in source.body)
 
 
 def _listed(steps: Iterable[object]) -> str:

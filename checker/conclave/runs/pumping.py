@@ -17,6 +17,7 @@ from conclave.language.model import Model, Rule, State
 from conclave.language.sizes import INT, NEGATIVE, Overflow, Size, open_sizes, resized, roomy
 from conclave.language.steps import Step
 from conclave.language.types import Plain, Type
+from conclave.runs.increases import Increase, Watcher
 from conclave.runs.interpreter import Interpreter
 from conclave.runs.trace import Trace
 
@@ -35,6 +36,7 @@ class Pump:
     """After the steps ``before``, the steps ``loop`` can be repeated; a part of the state grows.
 
     size, place: which size that takes, and the part. rule: one of the loop that makes it grow, if possible no delivery.
+    increases: where the loop computes with numbers that grow.
     """
 
     before: tuple[Step, ...]
@@ -42,6 +44,7 @@ class Pump:
     size: Size
     place: str
     rule: Rule
+    increases: tuple[Increase, ...]
 
 
 @dataclass
@@ -88,7 +91,8 @@ class _Pumping:
                         rule = min(
                             (self._rules[steps[k].rule] for k in raising or [start]), key=lambda one: bool(one.network)
                         )
-                        self._found.pump = Pump(tuple(steps[:start]), loop, size, grown[size], rule)
+                        increases = () if size.keyword else self._increases(states[start], loop)
+                        self._found.pump = Pump(tuple(steps[:start]), loop, size, grown[size], rule, increases)
                         return self._found
         return self._found
 
@@ -106,6 +110,13 @@ class _Pumping:
         if not is_endless or self._bounded_part(later[-1]) not in map(self._bounded_part, later[:-1]):
             return {}
         return _grown(self._used(later[0]), self._used(later[-1]))
+
+    def _increases(self, state: State, loop: Sequence[Step]) -> tuple[Increase, ...]:
+        watcher = Watcher()
+        for _ in range(_FEW_ROUNDS):
+            with watcher.round():
+                state = self._round(state, loop) or state
+        return watcher.increases()
 
     def _round(self, state: State, loop: Sequence[Step]) -> State | None:
         """The state after the steps, with whatever messages arrive now; None if they are not all enabled."""
