@@ -115,9 +115,11 @@ class Model:
                         f"{base.__name__}.{name}: this name belongs to Model", "choose another", _place_of(value)
                     )
                 if name in ("__init__", "__new__", "__getattr__", "__setattr__", "__getattribute__"):
+                    from conclave.language.constructors import in_place_of
+
                     raise ModelMistake(
                         f"{base.__name__}.{name}: a model is set up by its declarations",
-                        "declare variables in the body of the class: x = Var(Range(8), initial=3)",
+                        in_place_of(value, cls),
                         _place_of(value),
                     )
                 mark = mark_of(cls, name)

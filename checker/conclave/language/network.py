@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING, Any, Generic, TypeVar
 from conclave.base.errors import ModelMistake
 from conclave.language import types
 from conclave.language.counters import counters_in
-from conclave.language.domains import Bound, Domain, Of, declared, listed, packable
+from conclave.language.domains import Bound, Domain, Of, Optional, Range, declared, listed, packable
 from conclave.language.ever_sent import SaidType
 from conclave.language.expressions import Expression, evaluate
 from conclave.language.names_read import is_mentioned, names_in
@@ -112,7 +112,7 @@ class Links:
 
 
 class Network(Domain["Network[K, T]"], Generic[K, T]):
-    """A link from every node to every node, for messages of type ``carries``.
+    """A link from every node to every node, for messages of type ``carries``; ``None`` if they have no content.
 
     ``Network(Node, store, ...)`` has links from every node to the ``store`` and back, and none among nodes.
 
@@ -133,14 +133,14 @@ class Network(Domain["Network[K, T]"], Generic[K, T]):
         self,
         node: Of[K],
         *others: Of[K],
-        carries: Of[T],
+        carries: Of[T] | None,
         order: Order = FIFO,
         capacity: Bound | None = _TO_BE_FOUND,
         losses: Bound = 0,
         duplicates: Bound = 0,
     ) -> None:
         self.ends = tuple(listed(of, "the nodes of a Network") for of in (node, *others))
-        self.carries = declared(carries)
+        self.carries = declared(Optional(Range(1)) if carries is None else carries)
         self.order = order
         self.capacity = None if capacity is _TO_BE_FOUND else capacity
         self.losses = losses
