@@ -1,19 +1,21 @@
-"""The table in docs/README.md of what holds under which fault, written from the suites.
+"""The tables in docs/README.md of what holds under which fault, written from the suites.
 
-``python -m tests.test_fault_table`` writes it anew.
+``python -m tests.test_fault_table`` writes them anew.
 """
 
 from __future__ import annotations
 
+import math
 from collections.abc import Iterator
+from dataclasses import dataclass
 from functools import cache
 from pathlib import Path
+from typing import Any
 
 from conclave.base.errors import UsageError
 from conclave.checking.find_model import find_model, name_of, shipped
 from conclave.checking.suites.suite import Configuration, read_suite, suite_files
-from conclave.language.parameter_words import bind, parameters_of_call, shown_parameters, titled
-from conclave.language.rules import RuleKind
+from conclave.language.parameter_words import bind, parameters_of_call
 from conclave.runs.choose import choose
 from conclave.runs.claims import names_of_claims
 from conclave.runs.verdict import Outcome
@@ -21,133 +23,180 @@ from conclave.runs.verdict import Outcome
 PAGE = Path(__file__).parent.parent / "docs" / "README.md"
 BEGIN, END = "<!-- tests/test_fault_table.py writes this part -->\n", "<!-- end of that part -->\n"
 
-FAULTS = {
-    "no fault": set[str](),
-    "crash": {"crashes"},
-    "restart": {"crashes", "restarts"},
-    "lost message": {"losses"},
-    "wrong suspicion": {"wrong_suspicions"},
-    "partition": {"partitions"},
-    "paused node": {"pauses"},
+COLUMNS = {
+    "no fault": (),
+    "crashes": ("crashes",),
+    "crashes and restarts": ("crashes", "restarts"),
+    "lost messages": ("losses",),
+    "wrong suspicions": ("wrong_suspicions",),
+    "partitions": ("partitions",),
+    "pauses": ("pauses",),
 }
 """By column, the parameters that are given; all other faults are absent."""
-ALL_FAULTS = set().union(*FAULTS.values()) | {"duplicates", "order", "links", "broken_links", "drift"}
+OF_SYSTEMS = {
+    *("cuts", "drift", "hangs", "outages", "hand_overs", "early_timeouts", "take_overs", "jumps", "store_crashes"),
+    *("failures", "naps", "manual_failovers", "rivals", "aborts"),
+}
+"""The faults of the last column."""
+FAULTS = {*OF_SYSTEMS, "duplicates", "order", "links", "broken_links", "cut_links"}.union(*COLUMNS.values())
+
+VARIANTS = {
+    "kubernetes": ["n=2", "n=3"],
+    "lamport-literal": ["n=2"],
+    "lamport": ["n=2", "n=3"],
+    "latch": ["n=2", "n=3"],
+    "lease": ["n=2", "n=3"],
+    "lock": ["n=2", "n=3"],
+    "locking-lease": [],
+    "paxos": ["n=3", "n=3 elected=true"],
+    "promotion": ["n=3", "n=3 fencing=false"],
+    "raft": ["n=3", "n=3 prevote=true check_quorum=true lease=true"],
+    "raft-joint": ["n=3 reads=true"],
+    "raft-log": ["n=3 reads=true"],
+    "raft-members": ["n=3 reads=true", "n=3 reads=true removed_stand=true"],
+    "raft-timeouts": [],
+    "redlock": ["n=2", "n=3"],
+    "ring": ["n=3", "n=3 time_outs=true"],
+    "zookeeper": ["n=3", "n=3 led=true"],
+}
+"""By model, the parameters of its rows that are no faults. All other models have the one row ``n=3``."""
 SUMMARY = ("uniqueness", "agreement", "termination")
-"""The properties that the first table names; the second has all."""
+"""The properties of elections that the first table prefers to name; the others have all."""
+
+
+def words(parameters: dict[str, Any]) -> str:
+    return " ".join(f"{name}={str(value).lower()}" for name, value in parameters.items())
+
+
+def faults(one: Configuration) -> dict[str, Any]:
+    return {name: value for name, value in one.parameters.items() if name in FAULTS}
+
+
+def severity(one: Configuration) -> tuple[Any, ...]:
+    """An order of configurations: fewer kinds of faults first, then by kind, then lower bounds first."""
+    given = faults(one)
+    return len(given), [*given], [value if isinstance(value, int) else math.inf for value in given.values()]
+
+
+@dataclass(frozen=True)
+class Row:
+    """A variant of a model, and its configurations, which differ in their faults alone."""
+
+    model: str
+    variant: str
+    configurations: tuple[Configuration, ...]
+
+    @property
+    def has_faults(self) -> bool:
+        return any(map(faults, self.configurations))
 
 
 @cache
-def configurations() -> dict[str, dict[str, Configuration]]:
-    """By model and fault, the configuration that shows it best: the fewest other parameters, then three nodes."""
-    found: dict[str, dict[str, Configuration]] = {
-        name: {} for name in shipped() if name not in ("raft-timeouts", "locking-lease")
+def rows() -> list[Row]:
+    found: dict[tuple[str, str], dict[str, Configuration]] = {
+        (name, variant): {} for name in shipped() for variant in VARIANTS.get(name, ["n=3"])
     }
     for suite in map(read_suite, suite_files()):
-        for one in suite.configurations if suite.model in found else ():
-            given = one.parameters.keys() & (ALL_FAULTS | own_faults(one.model))
-            for fault, wanted in FAULTS.items():
-                best = found[one.model].get(fault)
-                if given == wanted and not one.large and (best is None or rank(one) < rank(best)):
-                    found[one.model][fault] = one
-    return found
+        for one in suite.configurations:
+            variant = words({name: value for name, value in one.parameters.items() if name not in FAULTS})
+            found.get((one.model, variant), {}).setdefault(words(faults(one)), one)
+    return [Row(*key, tuple(sorted(some.values(), key=severity))) for key, some in found.items()]
 
 
-@cache
-def own_faults(model: str) -> set[str]:
-    """The parameters of a model that bound faults of its own, such as ``outages``."""
-    rules = bind(find_model(model), {}).rules
-    return {f"{rule.name}s" for rule in rules if rule.kind is RuleKind.FAULT} - ALL_FAULTS
-
-
-def rank(one: Configuration) -> tuple[int, int, int]:
-    faults = [value for name, value in one.parameters.items() if name in ALL_FAULTS]
-    others = one.parameters.keys() - ALL_FAULTS - {"n"}
-    return (
-        len(others),
-        abs(one.parameters.get("n", 3) - 3),
-        max([99 if isinstance(f, str) else f for f in faults] or [0]),
-    )
-
-
-@cache
-def asked(suite: Path, name: str) -> tuple[str, frozenset[str]]:
-    """The command for a configuration, and the properties that it leaves out."""
-    one = next(one for one in read_suite(suite).configurations if one.name == name)
+def answers(one: Configuration) -> dict[str, str]:
+    """By property that is checked and not vacuous: ``✓``, ``?``, or ``✗`` with the length of a counterexample."""
     kind = find_model(one.model)
-    model = bind(kind, parameters_of_call(kind, one.parameters))
-    return f"conclave run {titled(one.model, shown_parameters(model))}", frozenset(choose(model).left_out)
-
-
-def command(one: Configuration) -> str:
-    return asked(one.suite, one.name)[0]
-
-
-def answer(one: Configuration, name: str) -> str:
-    """``✓``, ``✗ 4`` with the length of the counterexample if the suite has it, or ``–`` if it is not checked."""
-    if one.expected(name) is Outcome.VIOLATED:
-        return f"✗ {one.counterexamples.get(name, '')}".rstrip()
-    if one.expected(name) is Outcome.UNKNOWN:
-        return "?"
-    _, left_out = asked(one.suite, one.name)
-    is_vacuous = name in one.vacuous or (name == "no dead leader" and "crashes" not in one.parameters)
-    return "–" if name in left_out or is_vacuous else "✓"
+    chosen = choose(bind(kind, parameters_of_call(kind, one.parameters)))
+    vacuous = {*one.vacuous, *(() if "crashes" in one.parameters else ["no dead leader"])}
+    signs = {Outcome.HOLDS: "✓", Outcome.UNKNOWN: "?"}
+    return {
+        name: signs.get(one.expected(name), f"✗ {one.counterexamples.get(name, '')}".rstrip())
+        for name in (*(state.name for state in chosen.states), *(claim.name for claim, _ in chosen.temporal))
+        if name in one.expect or name not in vacuous
+    }
 
 
 def summary(one: Configuration) -> str:
-    """What breaks, in a cell; the title of its link is the command."""
-    broken = {name: answer(one, name) for name in one.expect}
-    named = [name for name in broken if name in SUMMARY] or [*broken]
-    words = ", ".join(f"{name}{broken[name].lstrip('✗?')}" for name in named)
-    sign = "?" if {*broken.values()} == {"?"} else "✗"
-    return f'[{f"{sign} {words}" if words else "✓"}](#{one.model} "{command(one)}")'
+    """``✓``, or what is violated, or else what is unknown."""
+    common = names_of_claims(find_model(one.model))
+    for sign, is_unknown in (("✗", False), ("?", True)):
+        names = [name for name in one.expect if (one.expected(name) is Outcome.UNKNOWN) is is_unknown]
+        if names:
+            named = [name for name in names if name in SUMMARY or name not in common]
+            return f"{sign} {', '.join(named or names)}"
+    return "✓"
 
 
-def cell(name: str, fault: str, one: Configuration | None) -> str:
-    """What a fault does to a model, if a suite has it."""
-    if one is not None:
-        return summary(one)
+def cell(row: Row, column: tuple[str, ...]) -> str:
+    """The results for one kind of fault, each with the lowest bound that breaks, or the highest that holds."""
+    bounds: dict[str, str] = {}
+    for one in row.configurations:
+        if faults(one).keys() == {*column}:
+            bound = "/".join(dict.fromkeys(str(one.parameters[name]).replace("unlimited", "any") for name in column))
+            if summary(one) == "✓" or summary(one) not in bounds:
+                bounds[summary(one)] = f"{bound}:&nbsp;" if bound else ""
+    return "<br>".join(bound + result for result, bound in bounds.items()) or ("" if has(row, column) else "n/a")
+
+
+def has(row: Row, column: tuple[str, ...]) -> bool:
+    """Whether a fault can make a difference to a model: losses need a network, and pauses timers."""
     try:
-        bind(find_model(name), dict.fromkeys(FAULTS[fault], 1))
-    except UsageError:  # no timer, no network
-        return "like no fault" if fault == "paused node" else "cannot happen"
-    return ""
+        bind(find_model(row.model), dict.fromkeys(column, 1))
+    except UsageError:
+        return False
+    return True
 
 
-def table() -> str:
-    """Both tables."""
-    return "\n".join([*first_table(), "", *second_tables()]) + "\n"
+def line(cells: list[str]) -> str:
+    return f"| {' | '.join(cells)} |"
 
 
 def first_table() -> Iterator[str]:
-    columns = [*FAULTS]
-    yield f"| algorithm | {' | '.join(columns)} |"
-    yield f"| --- |{' --- |' * len(columns)}"
-    for name, found in configurations().items():
-        cells = [cell(name, fault, found.get(fault)) for fault in columns]
-        yield f"| [{name}](#{name}) | {' | '.join(cells)} |"
+    yield line(["variant", *COLUMNS, "faults of its own, and of clocks"])
+    yield line(["---"] * (len(COLUMNS) + 2))
+    for row in rows():
+        if row.has_faults:
+            own = [one for one in row.configurations if faults(one).keys() & OF_SYSTEMS]
+            last = "<br>".join(f"`{words(faults(one))}`:&nbsp;{summary(one)}" for one in own)
+            name = f"[{row.model}](#{row.model}) `{row.variant}`"
+            yield line([name, *(cell(row, column) for column in COLUMNS.values()), last])
 
 
-def second_tables() -> Iterator[str]:
-    for name, found in configurations().items():
-        claims = names_of_claims(find_model(name))
-        own = {broken for one in found.values() for broken in one.expect} - {*claims}
-        columns = [*claims, *sorted(own)]
-        yield f"### {name}\n\n| command | {' | '.join(columns)} |"
-        yield f"| --- |{' --- |' * len(columns)}"
-        for one in found.values():
-            yield f"| `{command(one)}` | {' | '.join(answer(one, column) for column in columns)} |"
-        yield ""
+def table_of(model: str) -> Iterator[str]:
+    found = {
+        f"{row.variant} {words(faults(one))}".strip(): answers(one)
+        for row in rows()
+        if row.model == model
+        for one in row.configurations
+    }
+    checked = dict.fromkeys(name for some in found.values() for name in some)
+    columns = [*dict.fromkeys([*(name for name in names_of_claims(find_model(model)) if name in checked), *checked])]
+    yield f"### {model}\n"
+    yield line([f"`conclave run {model}`", *columns])
+    yield line(["---"] * (len(columns) + 1))
+    for parameters, some in found.items():
+        yield line([f"`{parameters}`", *(some.get(name, "–") for name in columns)])
 
 
-def test_the_table_is_what_the_suites_say() -> None:
+def tables() -> str:
+    models = dict.fromkeys(row.model for row in rows())
+    return "\n\n".join(map("\n".join, [first_table(), *map(table_of, models)])) + "\n\n"
+
+
+def test_the_tables_are_what_the_suites_say() -> None:
     written = PAGE.read_text().partition(BEGIN)[2].partition(END)[0]
-    assert written == table(), "write it anew: python -m tests.test_fault_table"
+    assert written == tables(), "write them anew: python -m tests.test_fault_table"
+
+
+def test_no_row_is_empty() -> None:
+    assert [(row.model, row.variant) for row in rows() if not row.configurations] == []
+    assert [told for told in first_table() if ":&nbsp;" not in told][2:] == []
 
 
 def test_names_are_those_of_classes() -> None:
-    assert all(name_of(find_model(name)) == name for name in configurations())
+    assert all(name_of(find_model(name)) == name for name in shipped())
 
 
 if __name__ == "__main__":
     before, _, rest = PAGE.read_text().partition(BEGIN)
-    PAGE.write_text(f"{before}{BEGIN}{table()}{END}{rest.partition(END)[2]}")
+    PAGE.write_text(f"{before}{BEGIN}{tables()}{END}{rest.partition(END)[2]}")
