@@ -78,6 +78,10 @@ HINTS = [
     ("us = vs = set()\nus |= self.s\nself.out = len(vs)", "us.update(...)", "us = vs = set()\nus.update(self.s)\nself.out = len(vs)"),
     ("for v in self.log:\n    self.log.remove(v)", "self.log.copy()", "for v in self.log.copy():\n    self.log.remove(v)"),
     ("self.s = self.t\nself.t.clear()", "assign a .copy() to self.s", "self.s = self.t.copy()\nself.t.clear()"),
+    ("us = {1}\nself.peer[0] = Peer(1, us)\nus.add(2)", "assign a .copy()", "us = {1}\nself.peer[0] = Peer(1, us.copy())\nus.add(2)"),
+    ("self.out = len(sorted([self.s, self.t])[0])", "key=len or key=sorted", "self.out = len(sorted([self.s, self.t], key=sorted)[0])"),
+    ("print(', '.join(self.log))", "str(...)", "print(', '.join(str(v) for v in self.log))"),
+    ("print(f'{self.x}' + self.x)", "an f-string", "print(f'{self.x}{self.x}')"),
     ("self.flag = not self.maybe", "not in (None, 0)", "self.flag = not (self.maybe not in (None, 0))"),
 ]  # fmt: skip
 

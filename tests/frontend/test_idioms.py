@@ -42,6 +42,7 @@ sum(chain(self.log, self.s)) + sum(chain.from_iterable(p.votes for p in self.pee
 sum(map(abs, self.log)) + len(list(filter(None, self.log))) + sum(map(self.weight, filter(lambda j: j, self.Node)))
 reduce(lambda u, v: 2 * u + v, self.log, 1) + math.prod(self.log)
 self.maybe or 7
+next(j for j in reversed(self.Node) if self.a[j]) + 3 * next(reversed(self.a)) + next(reversed(self.a.values()))
 sum(map(lambda u, v: u * v, self.log, self.a.values()))
 sum(set(q) <= self.s for q in combinations({0, 1, self.x}, 2))
 (self.x and self.a[0]) or self.a[1]

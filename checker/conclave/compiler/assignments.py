@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator
+from collections.abc import Callable
 from typing import Any
 
 from conclave.compiler import dicts, lists, operators, sequences, sets, subscripts
@@ -209,7 +209,7 @@ def _in_place(run: Evaluator, node: core.Update, old: Box | Alias, value: Any, i
     is_own = isinstance(content, Display) or is_of(content, MadeSet)
     if is_own and (sets.is_typed(run.peek(value)) or is_of(run.peek(value), types.FifoType)):
         # Python's own list or set leaves the operation to the variable, which makes a new object.
-        if sum(old in _objects(run, one) for scope in run.running for one in scope.names.values()) > 1:
+        if sum(old in run.boxes_in(one) for scope in run.running for one in scope.names.values()) > 1:
             remedy = f"write {name}.{'extend' if is_list else 'update'}(...) and the like, which change it in place"
             run.warn(
                 "alias", f"{node.text} makes a new object, so other names for {name} miss the change", remedy, node
@@ -233,13 +233,3 @@ def _in_place(run: Evaluator, node: core.Update, old: Box | Alias, value: Any, i
         with run.context.commuting(_KINDS.get(symbol) if not is_list and not is_dict(content) else None):
             run.write(target, run.rvalue(operators.binary(run, symbol, old, operand, node), node), node)
     return old
-
-
-def _objects(run: Evaluator, thing: Any) -> Iterator[Any]:
-    """The boxes that can be reached from something."""
-    content = run.peek(thing)
-    if isinstance(thing, Box):
-        yield thing
-    inside = content.items if isinstance(content, Display) else [one for one, _ in getattr(content, "cases", ())]
-    for one in inside:
-        yield from _objects(run, one)

@@ -334,7 +334,7 @@ def contains(run: Evaluator, container: Any, element: Any, node: Node) -> Expr:
     if (members := run.enum_of(container)) is not None:
         inside = types.EnumType(members)
     if is_of(container, types.MapType):
-        inside = container.type.domain
+        return key_in(run, container.type.domain, element, node)[1]
     if isinstance(inside, types.Type) and inside.is_scalar:
         return run.fits(element, inside, node)[1]
     if isinstance(inside, range):
@@ -348,6 +348,14 @@ def contains(run: Evaluator, container: Any, element: Any, node: Node) -> Expr:
     ):
         return among(run, element, entries_of(run, container), node)
     raise run.refuse(f"in {describe(container)}", "use in with a collection, a range or a domain", node)
+
+
+def key_in(run: Evaluator, domain: types.Type, key: Any, node: Node) -> tuple[Value | None, Expr]:
+    """Something as a key of a map, and whether it is one."""
+    got, fits = run.fits(key, domain, node)
+    if got is None and not is_none(key):
+        raise run.refuse(f"{describe(key)} is never a key of this map", f"keys of this map are of {domain}", node)
+    return got, fits
 
 
 def _in_set(run: Evaluator, container: Value, element: Any, node: Node) -> Expr:

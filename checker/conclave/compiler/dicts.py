@@ -8,11 +8,11 @@ from dataclasses import replace
 from typing import Any
 
 from conclave.compiler import parts
-from conclave.compiler.comparison import equal, hits
+from conclave.compiler.comparison import equal, hits, key_in
 from conclave.compiler.conversion import SORT_IT, Conversion, convert, single
 from conclave.compiler.evaluator import Evaluator
 from conclave.compiler.expr import Expr
-from conclave.compiler.iteration import GoingOn, Visit, listed, visit
+from conclave.compiler.iteration import GoingOn, Visit, demand_no_map, listed, visit
 from conclave.compiler.lists import part_asked
 from conclave.compiler.sequences import sliced
 from conclave.compiler.sorting import in_order
@@ -31,7 +31,7 @@ from conclave.compiler.symbolic_values import (
     is_sequence,
     scalar_index,
 )
-from conclave.frontend.core import Node
+from conclave.frontend.core import Builtin, Node
 from conclave.language import types
 
 
@@ -104,11 +104,12 @@ def of_pairs(run: Evaluator, source: Any, node: Node, table: Display = DICT) -> 
     return table if pairs.is_ordered else replace(table, is_ordered=False)
 
 
-def counted(run: Evaluator, collection: Any, node: Node) -> Display:
+def counted(run: Evaluator, collection: Any, node: Builtin) -> Display:
     """``Counter(collection)``."""
     terms, table = run.terms, replace(DICT, cls=Counter)
     if is_dict(run.peek(collection)):
         return of_pairs(run, collection, node, table)
+    demand_no_map(run, collection, node.arguments[0])
     elements = listed(run, collection, node)
     for item, there in elements.entries(terms):
         more = terms.add(run.number(look_up(run, table, item, node), node), terms.int(1))
@@ -180,7 +181,7 @@ def _get(run: Evaluator, receiver: Any, node: Node, key: Any, default: Any = NON
     if not is_of(receiver, types.MapType):
         table = _table(run, receiver, key)
         return _found(run, table, _hits(run, table, key, node), default)
-    got, fits = run.fits(key, receiver.type.domain, node)
+    got, fits = key_in(run, receiver.type.domain, key, node)
     if got is None:
         return default
     value = parts.entry(run, receiver, scalar_index(run.terms, receiver.type.domain, got.leaf), node)

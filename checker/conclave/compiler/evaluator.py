@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import inspect
 from abc import ABC, abstractmethod
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
 from enum import Enum
 from typing import Any
@@ -476,6 +476,7 @@ class Evaluator(ABC):
             context.store(target, self.stored(value, target.type, node), node.position)
             if type(value) in (Alias, Box):
                 self.aliases.share(target, value)
+            self.note_stored(value, target)
         else:
             context.refill(target, value)
 
@@ -510,6 +511,20 @@ class Evaluator(ABC):
             return self.each(content, holding, node)
 
         return self.each(thing, settled, node)
+
+    def note_stored(self, thing: Any, target: Place | Box) -> None:
+        """Note that objects have been copied into a variable, in which Python would see their later changes."""
+        if type(thing) is not Value and isinstance(target, Place):
+            for box in self.boxes_in(thing):
+                self.context.stored.setdefault(box, target)
+
+    def boxes_in(self, thing: Any) -> Iterator[Any]:
+        """The boxes that can be reached from something."""
+        content = self.peek(thing)
+        if type(thing) is Box:
+            yield thing
+        for one in content.items if type(content) is Display else [one for one, _ in getattr(content, "cases", ())]:
+            yield from self.boxes_in(one)
 
     def peek(self, thing: Any) -> Any:
         """What a box holds, only to tell what kind of thing it is; anything else as it is."""

@@ -11,6 +11,7 @@ from typing import Any
 from conclave.compiler import dicts, lists, queues, records, sets
 from conclave.compiler.comparison import is_string
 from conclave.compiler.evaluator import Evaluator
+from conclave.compiler.iteration import listed
 from conclave.compiler.symbolic_values import Display, Method, Text, describe, is_of
 from conclave.compiler.tabulation import is_listable, tabulated
 from conclave.frontend.core import Node
@@ -26,10 +27,19 @@ def _replace(run: Evaluator, receiver: Any, node: Node, /, **fields: Any) -> Any
     return records.replaced(run, receiver, fields, node)
 
 
+def demand_string(run: Evaluator, value: Any, node: Node) -> Text:
+    """Refuse what Python cannot join with a string."""
+    if not isinstance(value, Text) and not is_string(value):
+        raise run.fails(f"{describe(value)} where a string is needed", "write str(...), or an f-string", node)
+    return Text()
+
+
 def _computed(name: str) -> Callable[..., Any]:
     """A method of numbers or strings."""
 
     def method(run: Evaluator, receiver: Any, node: Node, /, *arguments: Any, **named: Any) -> Any:
+        for item in listed(run, arguments[0], node).items if name == "join" and arguments else ():
+            run.each(item, lambda one: demand_string(run, one, node), node)
         if name in ("format", "join"):
             return Text()
         if named or not all(is_listable(run.frozen(one, node)) for one in arguments):

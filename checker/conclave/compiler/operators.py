@@ -12,6 +12,7 @@ from conclave.compiler.comparison import is_string
 from conclave.compiler.evaluator import Evaluator
 from conclave.compiler.expr import TooLarge
 from conclave.compiler.iteration import demand_few, listed
+from conclave.compiler.methods import demand_string
 from conclave.compiler.symbolic_values import (
     Cases,
     Display,
@@ -61,6 +62,8 @@ def binary(run: Evaluator, symbol: str, left: Any, right: Any, node: Node) -> An
     if is_of(a, types.IntType) and is_of(b, types.IntType):  # as most are
         return _of_numbers(run, symbol, a, b, node)
     if isinstance(a, Text) or isinstance(b, Text) or (symbol == "%" and is_string(a)):
+        for one in (a, b) if symbol == "+" else ():
+            run.each(one, lambda case: demand_string(run, case, node), node)
         return Text()
     has_table = symbol in _PYTHON and any(is_fraction(one) or is_string(one) for one in (a, b))
     if has_table and is_listable(a) and is_listable(b):

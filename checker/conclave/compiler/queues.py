@@ -82,6 +82,7 @@ def _append(run: Evaluator, receiver: Any, node: Node, item: Any, /) -> Any:
     of = run.peek(receiver).type
     packed = pack(run.terms, run.convert(item, of.of, node))
     push(run, run.changeable(receiver, node), packed, f"a queue of capacity {of.capacity} is full", node)
+    run.note_stored(item, run.changeable(receiver, node))
     return NONE
 
 
@@ -120,6 +121,7 @@ def _add(run: Evaluator, receiver: Any, node: Node, item: Any, /) -> Any:
     of = run.peek(receiver).type
     problem = f"a bag of at most {of.most} elements is full"
     put(run, run.changeable(receiver, node), run.convert(item, of.of, node), problem, node)
+    run.note_stored(item, run.changeable(receiver, node))
     return NONE
 
 

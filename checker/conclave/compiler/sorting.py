@@ -12,7 +12,7 @@ from conclave.compiler.evaluator import Evaluator
 from conclave.compiler.expr import Expr
 from conclave.compiler.iteration import visit
 from conclave.compiler.sequences import arranged, demand_order
-from conclave.compiler.symbolic_values import LIST, NOTHING, Display, is_none, truth
+from conclave.compiler.symbolic_values import LIST, NOTHING, Cases, Display, is_none, is_set, truth
 from conclave.frontend.core import Node
 
 Keyed = list[tuple[Any, Any, Expr]]
@@ -41,10 +41,20 @@ def _may_tie(run: Evaluator, keyed: Keyed, node: Node) -> bool:
     return False
 
 
+def _has_set(key: Any) -> bool:
+    if isinstance(key, Cases):
+        return any(_has_set(one) for one, _ in key.cases)
+    return is_set(key) or (isinstance(key, Display) and any(map(_has_set, key.items)))
+
+
 def in_order(run: Evaluator, elements: Display, key: Any, reverse: Expr, node: Node) -> Display:
     """The sorted list. As in Python, items with equal keys stay in the order that they have."""
     terms, entries = run.terms, elements.entries(run.terms)
     keyed = [(item, _key_of(run, key, item, there, node), there) for item, there in entries]
+    if any(_has_set(run.frozen(key, node)) for _, key, _ in keyed):
+        raise run.refuse(
+            f"{node.text} sorts sets, which are only partly ordered", "sort by key=len or key=sorted", node
+        )
     places, known = [terms.int(0)] * len(keyed), [0] * len(keyed)
     is_known = True  # whether the order does not depend on the state, but only which items are there
     for (i, (_, x, here)), (j, (_, y, there)) in combinations(enumerate(keyed), 2):

@@ -98,6 +98,9 @@ class Type:
     def __iter__(self) -> Iterator[Plain]:
         return self.values()
 
+    def __reversed__(self) -> Iterator[Plain]:
+        return iter(list(self.values())[::-1])
+
     def __len__(self) -> int:
         return self.size
 

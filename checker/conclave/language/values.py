@@ -185,9 +185,10 @@ class View:
 
     def _part(self, k: int, of: Type) -> Any:
         """The part number ``k``, of type ``of``."""
+        plain = (self._held if self._held is not _LIVE else self._plain)[k]
         if isinstance(of, types.ScalarType):
-            return self._plain[k]
-        return lift(of, self._plain[k], None if self._slot is None else PartSlot(self._slot, k))
+            return plain
+        return lift(of, plain, None if self._slot is None else PartSlot(self._slot, k))
 
     def _put(self, k: int, of: Type, value: Any) -> None:
         """Change the part number ``k``."""
@@ -221,7 +222,7 @@ class CollectionView(View):
     @property
     def plain(self) -> Plain:
         """The value that it shows."""
-        return self._plain
+        return self._held if self._held is not _LIVE else self._plain
 
     @property
     def type(self) -> Any:
@@ -333,6 +334,9 @@ class TypeView:
     def __iter__(self) -> Iterator[Any]:
         return (lift(self.of, plain) for plain in self.of.values())
 
+    def __reversed__(self) -> Iterator[Any]:
+        return iter(list(self)[::-1])
+
     def __len__(self) -> int:
         return self.of.size
 
@@ -368,6 +372,9 @@ class MapView(CollectionView):
 
     def __iter__(self) -> Iterator[Any]:
         yield from self._type.keys
+
+    def __reversed__(self) -> Iterator[Any]:
+        yield from self._type.keys[::-1]
 
     def __contains__(self, key: object) -> bool:
         return key in self._type.keys
@@ -591,6 +598,9 @@ class _Elements(CollectionView):
     def _loose(self) -> Any:
         return list(self)
 
+    def __reversed__(self) -> Iterator[Any]:
+        return iter(list(self)[::-1])
+
     def __contains__(self, element: object) -> bool:
         return self.count(element) > 0
 
@@ -708,9 +718,6 @@ class FifoView(_Elements):
 
     def __copy__(self) -> Any:
         return list(self)
-
-    def __reversed__(self) -> Iterator[Any]:
-        return iter(list(self)[::-1])
 
     def __add__(self, other: Iterable[Any]) -> list[Any]:
         return [*self, *other]

@@ -29,6 +29,7 @@ from conclave.language.sizes import parts_of
 from conclave.language.source_places import SHIPPED, is_environment
 from conclave.language.values import live
 
+_AS_IT_IS = nullcontext()
 _HOOKS = "%hooks"
 """The constant that stands for ``_Hooks`` until the code is compiled."""
 
@@ -57,7 +58,7 @@ class Instrumentation:
 
     def applied(self) -> AbstractContextManager[None]:
         """While the block runs, the functions have that code."""
-        return self._applied() if self.codes or self.may_log else nullcontext()
+        return self._applied() if self.codes or self.may_log else _AS_IT_IS
 
     @contextmanager
     def _applied(self) -> Iterator[None]:
