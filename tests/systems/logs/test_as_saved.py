@@ -10,6 +10,7 @@ from pathlib import Path
 import pytest
 
 from tests.systems.logs.explained_files import explained_files, explained_lines, lines_of
+from tests.systems.logs.long_logs import FORMATS, elections
 
 WRAPS: dict[str, Callable[[str, str], str]] = {
     "journald": lambda name, line: f"Dec 24 14:03:50 host-{name} etcd[12{ord(name[-1])}]: {line}",
@@ -60,41 +61,11 @@ def test_from_any_time_on(tmp_path: Path, system: str) -> None:
         assert found.is_explained or found.doubts, (since, found.stuck)
 
 
-def test_time_grows_with_the_length(tmp_path: Path) -> None:
+@pytest.mark.parametrize("system", FORMATS)
+def test_work_grows_with_the_length(tmp_path: Path, system: str) -> None:
     tried = []
-    for times in (20, 80):
-        found = explained_lines("etcd", elections(times), tmp_path)
-        assert found.is_explained and len(found.leads) == times, found.stuck
+    for times in (17, 34):
+        found = explained_lines(system, elections(system, times), tmp_path)
+        assert found.is_explained and not found.doubts and len(found.leads) == times, found.stuck
         tried.append(found.tried)
-    assert tried[1] < 5 * tried[0]
-
-
-def elections(times: int) -> dict[str, list[str]]:
-    """The logs of three members of etcd that lead in turn, since each loses its majority."""
-    ids = {name: name * 16 for name in "abc"}
-    logs = {name: [f"newRaft {me} [peers: [], term: 0, commit: 0]"] for name, me in ids.items()}
-    for name, me in ids.items():
-        logs[name].append(f"{me} became follower at term 1")
-    for term in range(2, times + 2):
-        name = "abc"[term % 3]
-        me, end = ids[name], f"[logterm: {term - 1}, index: {term}"
-        logs[name] += [
-            f"{me} is starting a new election at term {term - 1}",
-            f"{me} became candidate at term {term}",
-            *(f"{me} {end}] sent MsgVote request to {other} at term {term}" for other in ids.values() if other != me),
-            f"{me} received MsgVoteResp from {ids['abc'[(term + 1) % 3]]} at term {term}",
-            f"{me} became leader at term {term}",
-            f"raft.node: {me} elected leader {me} at term {term}",
-            f"{me} stepped down to follower since quorum is not active",
-            f"{me} became follower at term {term}",
-            f"raft.node: {me} lost leader {me} at term {term}",
-        ]
-        for other, it in ids.items():
-            if other != name:
-                logs[other] += [
-                    f"{it} [term: {term - 1}] received a MsgVote message with higher term from {me} [term: {term}]",
-                    f"{it} became follower at term {term}",
-                    f"{it} {end}, vote: 0] cast MsgVote for {me} {end}] at term {term}",
-                    f"raft.node: {it} elected leader {me} at term {term}",
-                ]
-    return logs
+    assert tried[1] < min(2.5 * tried[0], 34 * 40)

@@ -7,13 +7,14 @@ from collections.abc import Callable
 from datetime import datetime, timedelta
 from random import Random
 
-Lines = dict[str, list[str]]
+from tests.systems.logs.samples import Lines
 
 CLOCK = re.compile(r"(?<![\d:.])(\d\d):(\d\d):(\d\d)")
 TERM = re.compile(
     r'((?:\b|Term|log)(?:term|Term)"?(?:=|: ?| was | )|\b(?:old|new|sender|current)Term":'
     r"|new-epoch |[0-9a-f]{40} (?=\d+$))(\d+)"
 )
+FOUNDING = re.compile(r'[tT]erm"?:? ?(?:0|-1)\b|index=0|term was 0')
 
 
 def clocks(log: list[str]) -> list[str]:
@@ -27,7 +28,7 @@ def clocks(log: list[str]) -> list[str]:
 
 def window(logs: Lines, random: Random) -> Lines:
     """All logs from one time to another."""
-    times = sorted({time for log in logs.values() for time in clocks(log)})
+    times = sorted({"", *(time for log in logs.values() for time in clocks(log))})
     since, until = sorted(random.choices(times, k=2))
     until = random.choice([until, times[-1]])
     return {
@@ -83,6 +84,14 @@ def renamed(logs: Lines, random: Random) -> Lines:
 def later_terms(logs: Lines, random: Random) -> Lines:
     """A window of a cluster that has been through millions of terms."""
     by = random.randint(4_000, 9_000_000)
+    founded = max(
+        (time for log in logs.values() for line, time in zip(log, clocks(log), strict=True) if FOUNDING.search(line)),
+        default="",
+    )
+    logs = {
+        name: [line for line, time in zip(log, clocks(log), strict=True) if time > founded]
+        for name, log in logs.items()
+    }
 
     def moved(term: re.Match[str]) -> str:
         return f"{term[1]}{int(term[2]) + by if int(term[2]) else 0}"

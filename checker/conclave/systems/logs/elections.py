@@ -51,6 +51,7 @@ class _Attempt:
     stood: bool = True
     is_trial: bool = False
     has_won: bool = False
+    is_open: bool = False
     votes: int | None = None
     voters: int = 0
     needed: int = 0
@@ -89,6 +90,8 @@ def failures(evidence: Evidence) -> list[Failure]:
                 continue
             if winner is not None:
                 attempt.reasons.append(f"{winner} won {evidence.term} {attempt.term}")
+            elif attempt.is_open:
+                attempt.reasons.append("its log tells no result of the last attempt")
             rows.setdefault((node, bisect_right(times, attempt.line.time)), []).append(attempt)
     return sorted(map(_failure, rows.values()), key=lambda one: one.first.time)
 
@@ -107,8 +110,12 @@ def _own(node: str, acts: Sequence[Act]) -> Iterator[_Attempt]:
             yield _Attempt(node, one.line, None, stood=False, reasons=[one.why])
         elif last is not None:
             _note(last, one)
-            if last.has_won or one.does in (Does.START, Does.RESET, Does.FOLLOW, Does.FAIL):
+            if one.does is Does.START:
+                last.reasons.append("was restarted")
+            if last.has_won or one.does in (Does.START, Does.FOLLOW, Does.FAIL):
                 last = None
+    if last is not None:
+        last.is_open = True
 
 
 def _note(attempt: _Attempt, one: Act) -> None:
@@ -117,6 +124,8 @@ def _note(attempt: _Attempt, one: Act) -> None:
         attempt.granted.add(one.other)
         attempt.refusals.pop(one.other or "", None)
         attempt.votes = len(attempt.granted)
+    elif one.does is Does.HEAR:
+        attempt.refusals.pop(one.other or "", None)
     elif one.does is Does.MISS and one.other is not None:
         attempt.refusals[one.other] = one.why
     elif one.does is Does.FAIL:

@@ -41,7 +41,10 @@ MOST_TRIED = 30_000
 """So many steps are tried without getting any farther, before a search gives up."""
 
 FEW_TRIED = 500
-"""The same if the search cannot change the exit status."""
+"""The same if the search cannot change the exit status, or if a more thorough one follows."""
+
+MANY = 100
+"""If there are more events, the cheapest order is tried first."""
 
 MOST_STARTS = 1_000
 """So many initial states are looked at."""
@@ -149,10 +152,10 @@ def explain(model: Model, logs: Logs, missing: int = 0) -> Explanation:
     most = FEW_TRIED if is_decided else MOST_TRIED
     best: tuple[Search, Point, State] | None = None
     is_complete = True
-    orders = [Order.BY_TIME] if logs.complete else list(Order)
+    orders = [Order.BY_TIME] if logs.complete else list(Order)[0 if sum(map(len, events)) > MANY else 1 :]
     starts = islice(model.initial_states(), 1) if logs.complete else _starts(told, model, events)
     for allowed, order, initial in product(range(missing + 1), orders, starts):
-        search = Search(told, logs, most, order, allowed)
+        search = Search(told, logs, FEW_TRIED if order is Order.PLAIN else most, order, allowed)
         point = search.explain(initial)
         is_complete = is_complete and (search.is_complete or order is not orders[-1])
         if best is None or point.done > best[1].done:

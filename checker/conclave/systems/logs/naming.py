@@ -5,15 +5,20 @@ from __future__ import annotations
 import re
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import replace
+from itertools import permutations
 
 from conclave.systems.logs.format import Found, Members
+
+MOST_GUESSED = 7
+"""Among so many logs, all ways to name them are tried."""
 
 
 def named(members: Members, others: Callable[[Sequence[Found]], Iterable[str]]) -> Members:
     """The same with the names of members for their addresses.
 
     A member whose log does not tell its address is the one that its file is called after, as in ``rabbit@n1``, or else
-    the one that it never speaks of as somebody else. others: the addresses of other members that some lines name.
+    the one that it never speaks of as somebody else. If that leaves a choice, and there are logs for all addresses, any
+    that fits is taken: no rule relies on such names. others: the addresses that cannot be those of some lines' writer.
     """
     found = members.found
     unnamed = [name for name, lines in found.items() if not any(one.told.get("me") for one in lines)]
@@ -27,10 +32,14 @@ def named(members: Members, others: Callable[[Sequence[Found]], Iterable[str]]) 
         name, address = known
         names[address] = name
         possible = {other: left - {address} for other, left in possible.items() if other != name}
-    return renamed(members, names)
+    left = [one for one in members.missing if one not in names]
+    if len(left) <= len(possible) <= MOST_GUESSED:
+        guesses = (dict(zip(left, logs, strict=True)) for logs in permutations(possible, len(left)))
+        names |= next((one for one in guesses if all(address in possible[one[address]] for address in one)), {})
+    return _with_names(members, names)
 
 
-def renamed(members: Members, names: Mapping[str, str]) -> Members:
+def _with_names(members: Members, names: Mapping[str, str]) -> Members:
     """The same with names for some addresses."""
     if not names:
         return members

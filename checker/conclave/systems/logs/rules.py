@@ -7,6 +7,7 @@ whole term, and only the rule about locks looks at clocks.
 from __future__ import annotations
 
 from bisect import bisect_right
+from collections import Counter
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from itertools import pairwise
@@ -252,19 +253,20 @@ class _Rules:
     def two_holders(self) -> Iterator[Breach]:
         """One member holds the lock at a time, as far as clocks can be trusted."""
         acts = {node: own for node, own in self.evidence.acts.items() if own and own[0].line.time}
-        holds = sorted(((node, *one) for node, own in acts.items() for one in _holds(own)), key=lambda one: one[1].time)
-        longest: tuple[str, Line, Line, str | None] | None = None
+        holds = sorted((one for node, own in acts.items() for one in _holds(node, own)), key=lambda one: one.first.time)
+        times = Counter(one.node for one in holds)
+        longest: _Hold | None = None
         for hold in holds:
-            node, first, last, _ = hold
-            if longest is not None and longest[0] != node and longest[3] != node:
-                holder, since, until, _ = longest
-                shifts = [acts[holder][k].line.time - acts[node][k].line.time for k in (0, -1)]
-                late, early = until.time - first.time, last.time - since.time
+            if longest is not None and hold.node not in (longest.node, longest.after):
+                shifts = [acts[longest.node][k].line.time - acts[hold.node][k].line.time for k in (0, -1)]
+                late, early = longest.last.time - hold.first.time, hold.last.time - longest.first.time
                 is_zone = late > ZONE - NEAR and (late + NEAR) % ZONE < 2 * NEAR
-                if late > SKEW + max(0, *shifts) and early > SKEW - min(0, *shifts) and not is_zone:
-                    words = f"{node} holds the lock while {holder} keeps renewing it"
-                    yield Breach("two leaders at one time", words, (since, until, first))
-            if longest is None or last.time > longest[2].time:
+                is_amid = hold.before == hold.after == longest.node and times[longest.node] == 1
+                skew = 0 if is_amid else SKEW  # other clocks would not give the holder a second time with the lock
+                if late > skew + max(0, *shifts) and early > skew - min(0, *shifts) and not is_zone:
+                    words = f"{hold.node} holds the lock while {longest.node} keeps renewing it"
+                    yield Breach("two leaders at one time", words, (longest.first, longest.last, hold.first))
+            if longest is None or hold.last.time > longest.last.time:
                 longest = hold
 
 
@@ -276,19 +278,31 @@ def _in_order(first: Line, second: Line) -> bool:
     return second.time >= first.time or first.time - second.time > 1e8  # a line without a date counts as of 1972
 
 
-def _holds(acts: Sequence[Act]) -> Iterator[tuple[Line, Line, str | None]]:
-    """The first and the last line of each time in which a member held the lock, and whom it followed next."""
-    lines: list[Line] = []
-    ended: list[tuple[Line, Line]] = []
-    for one in (*acts, None):
-        if one is not None and one.does is Does.HOLD and (one.is_whole or not lines):
-            lines.append(one.line)
-        elif one is None or one.does in (Does.HOLD, Does.DROP, Does.FOLLOW, Does.START):
-            ended += [(lines[0], lines[-1])] if lines else []
-            lines = [one.line] if one is not None and one.does is Does.HOLD else []
-            if one is None or one.does is Does.FOLLOW:
-                yield from ((first, last, one.other if one else None) for first, last in ended)
-                ended = []
+@dataclass
+class _Hold:
+    """A time in which a member held the lock, and whom it followed before and after."""
+
+    node: str
+    first: Line
+    last: Line
+    before: str | None
+    after: str | None = None
+
+
+def _holds(node: str, acts: Sequence[Act]) -> list[_Hold]:
+    holds: list[_Hold] = []
+    followed, told, is_held = None, 0, False
+    for one in acts:
+        if one.does is Does.HOLD and is_held and one.is_whole:
+            holds[-1].last = one.line
+        elif one.does is Does.HOLD:
+            holds.append(_Hold(node, one.line, one.line, followed))
+        elif one.does is Does.FOLLOW:
+            for hold in holds[told:]:
+                hold.after = one.other
+            followed, told = one.other, len(holds)
+        is_held = one.does is Does.HOLD or (is_held and one.does not in (Does.DROP, Does.FOLLOW, Does.START))
+    return holds
 
 
 class _Cover:

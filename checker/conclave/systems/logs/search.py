@@ -31,6 +31,7 @@ MOST_KEPT = 20_000
 class Order(Enum):
     """Which node goes on first, where several can."""
 
+    PLAIN = "who logged first, and nobody sends anything unseen before a line needs it"
     BY_TIME = "who logged first"
     AWAY_SHORTLY = "the same, but who crashes comes back at once, so that it gets what others sent meanwhile"
     ALL = "each, one after the other"
@@ -189,6 +190,13 @@ class Search:
                     yield from self._missing(point, event)
             return
         lost = self.unseen.lose_unwanted(point.state, point.at)
+        if self.order is Order.PLAIN:
+            for k, event in pending[:1] if pending[0][1].time else pending:
+                found = self._explained(point, k, event, *lost)
+                if (first := next(found, None)) is not None:
+                    yield first
+                    yield from found
+                    return
         for faults in (False, True):
             for k, event in pending:
                 found = self._ways(self.unseen, point, k, event, lost, faults)
@@ -213,8 +221,8 @@ class Search:
 
     def _ways(self, unseen: Unseen, point: Point, k: int, event: Event, lost: Way, faults: bool) -> Iterator[Point]:
         """The ways to explain an event, after unseen steps if need be; those first that say what others log."""
-        spoken = unseen.speak(point.state, event, point.at)
-        ways = chain([spoken], unseen.ways(lost, event, point.at, faults))
+        spoken = [] if self.order is Order.PLAIN else [unseen.speak(point.state, event, point.at)]
+        ways = chain(spoken, unseen.ways(lost, event, point.at, faults))
         return (after for moves, state in ways for after in self._explained(point, k, event, moves, state))
 
     def _explained(self, point: Point, k: int, event: Event, moves: list[Move], state: State) -> Iterator[Point]:

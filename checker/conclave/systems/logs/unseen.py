@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
+from functools import partial
 from itertools import chain
 from typing import Any
 
@@ -14,6 +15,7 @@ from conclave.language.bound_rules import Action
 from conclave.language.model import State
 from conclave.language.rules import RuleKind, Timing
 from conclave.language.steps import Step
+from conclave.language.types import CounterType, RecordType
 from conclave.runs.interpreter import Message, StepOutcome
 from conclave.systems.logs.event import Event, Logs
 from conclave.systems.logs.told_steps import ToldSteps
@@ -63,6 +65,26 @@ class Unseen:
         """Whether a message is taken without a line."""
         self._last: dict[Message, int] = {}
         """The last line that may speak of a message."""
+        carried = [links.carries for links in model.networks.values()]
+        self._counters = {
+            name
+            for of in carried
+            if isinstance(of, RecordType)
+            for name, part in of.fields
+            if isinstance(part, CounterType)
+        }
+        self._places = [self._index(log) for log in self.logs]
+
+    def _index(self, log: Sequence[Event]) -> dict[object, dict[str, int]]:
+        """The last line of each kind, by a counter in its message, such as the term; by None if it tells none."""
+        index: dict[object, dict[str, int]] = {}
+        for place, event in enumerate(log):
+            told = event.message.items() if isinstance(event.message, dict) else ()
+            key = next(
+                ((name, value) for name, value in told if name in self._counters and isinstance(value, int)), None
+            )
+            index.setdefault(key, {})[repr((event.step, event.sender, event.message))] = place
+        return index
 
     def ways(self, start: Way, event: Event, at: Sequence[int], faults: bool) -> Iterator[Way]:
         """Unseen steps that may come before an event, the fewest first; none, to begin with.
@@ -209,8 +231,11 @@ class Unseen:
             return False
         if message not in self._last:
             carries = self.told.model.networks[message.network].carries
-            about = [self.told.is_message(event, message.source, carries, message.content) for event in self.logs[k]]
-            self._last[message] = max((place for place, one in enumerate(about) if one), default=-1)
+            fields = zip(carries.names, message.content, strict=True) if isinstance(carries, RecordType) else ()
+            keys = [None, *(one for one in fields if one[0] in self._counters)]
+            places = [place for key in keys for place in self._places[k].get(key, {}).values()]
+            is_about = partial(self.told.is_message, source=message.source, carries=carries, content=message.content)
+            self._last[message] = max((place for place in places if is_about(self.logs[k][place])), default=-1)
         return self._last[message] >= at[k] or self._may_be_answered(message, at)
 
     def _may_be_answered(self, message: Message, at: Sequence[int]) -> bool:

@@ -191,6 +191,7 @@ class _Member(Telling):
         step = {"VOTE": "on_request", "APP": "on_leader"}.get(kind, "on_answer")
         self.hear(step, sender, kind, term, kind == "APP_RESP" and self.cluster.terms.get(sender, 0) >= term)
         self.before(term=_term(told["old"]))
+        self.first_term = _term(told["old"]) if self.first_term is None else self.first_term
         self.will_follow = True
         if self.why_no_more != "handed over":
             self.why_no_more = f"heard of a later term from {sender}"
@@ -299,6 +300,8 @@ class _Member(Telling):
             self.go_on()
             if "term" not in self.known:
                 self.before(term=term)
+            if self.steps[-1].step == "on_request" and self.following not in ("request", "role", "start", ""):
+                self.after(voted_for=None)  # a vote would have left a line
         elif self.was_refused or (self.steps[-1].step in (SEEN, "restart") and term == 1):
             self.seen()  # a majority has refused; or it reads its first configuration
             self.steps[-1].given.update(role="FOLLOWER", term=term, leader=None)
@@ -316,6 +319,8 @@ class _Member(Telling):
             last.step == "on_leader" and last.sender in (None, leader) and "leader" not in last.has
         ):
             last.lines.remove(self.found.line)
+            if not last.lines:  # the log begins with this line
+                self.steps.pop()
             last = self.hear("on_leader", leader, "APP", term)
             self.before(term=term)
         if last.sender is None and leader != self.name:
@@ -401,7 +406,7 @@ def _read(members: Members) -> Logs:
 
 FORMAT = Format(
     "etcd",
-    ("raft", "newRaft", " term", " became ", "voters=", "MsgTimeoutNow", "quorum is not active"),
+    ("raft", "newRaft", " term", " became ", "voters=", "MsgTimeoutNow", "transfer leadership", "quorum is not active"),
     _find,
     _looks,
     _read,

@@ -69,6 +69,7 @@ class _Member(Telling):
             if not self.steps and one.name not in ("start", "stop"):
                 self.seen()
             getattr(self, f"on_{one.name}")(one.told)
+            self.has_told_role |= one.name in ("start", "follow", "stand")
         self.vote(inf)
 
     def infer(self, step: str, sender: str, kind: str, term: int, line: Line) -> Event:
@@ -160,7 +161,7 @@ class _Member(Telling):
             self.role, self.leader = "FOLLOWER", None
         else:
             self.stand(term)
-        self.last_leader, self.is_time_out, self.term_was_sought = "", False, True
+        self.last_leader, self.is_time_out = "", False
 
     def on_would_win(self, told: Told) -> None:
         self.stand(int(told["term"]))
@@ -177,8 +178,9 @@ class _Member(Telling):
         """A vote for each but the member's own."""
         win = self.cluster.at.get(self.found.line)
         if win is None:
-            self.role = self.role if self.term_was_sought else ""
+            self.role = self.role if self.has_told_role else ""
             self.join_as_leader()
+            self.seen().had["role"] = "LEADER"
             return
         if (self.role, self.term) != ("CANDIDATE", win.term):
             self.stand(win.term)
@@ -188,8 +190,7 @@ class _Member(Telling):
         self.then(role="LEADER", term=win.term)
         self.role, self.told_term = "LEADER", win.term
 
-    term_was_sought = False
-    """Whether a line has told that it stands."""
+    has_told_role = False
     told_term = 0
     """The term of its last election, if a line tells it."""
 

@@ -21,10 +21,12 @@ REFUSALS = {
 def evidence(members: Members, asks_first: bool) -> Evidence:
     """The acts of all servers. asks_first: whether they may hold pre-votes."""
     unsure = frozenset(name for name, lines in members.found.items() if not any("me" in one.told for one in lines))
-    return Evidence({name: list(_acts(lines, asks_first)) for name, lines in members.found.items()}, unsure)
+    stands = any(one.name == "stand" for lines in members.found.values() for one in lines)
+    return Evidence({name: list(_acts(lines, asks_first, stands)) for name, lines in members.found.items()}, unsure)
 
 
-def _acts(lines: Sequence[Found], asks_first: bool) -> Iterator[Act]:
+def _acts(lines: Sequence[Found], asks_first: bool, stands: bool) -> Iterator[Act]:
+    """stands: whether the logs have lines about candidates, which somebody may have filtered out."""
     stood: int | None = None
     needed = voters = 0
     unreachable: set[str] = set()
@@ -56,6 +58,7 @@ def _acts(lines: Sequence[Found], asks_first: bool) -> Iterator[Act]:
                 unreachable.add(told["target"])
                 yield Act(Does.MISS, line, other=told["target"], voters=max(voters, len(unreachable) + 1), why=SILENT)
             case "win":
+                yield from [Act(Does.LEAD, line)] if stands and stood is None else []
                 known = len(unreachable | _replicas(lines, place)) + 1
                 yield Act(Does.TERM, line, term or stood)
                 yield Act(Does.WIN, line, term or stood, votes=int(told["tally"]), voters=known, needed=needed)

@@ -7,6 +7,7 @@ members, and leave no line unless they tell of a new term or a new primary.
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Iterator, Sequence
 from typing import Any
 
@@ -21,10 +22,10 @@ from conclave.systems.logs.telling import RAFT, Telling, logs_of, read_each
 class _Member(Telling):
     """Makes steps of the lines of one member."""
 
-    def __init__(self, name: str, names: Sequence[str]) -> None:
+    def __init__(self, name: str, names: Sequence[str], voters: int) -> None:
         super().__init__(name)
         self.names = names
-        self.voters = len(names)
+        self.voters = min(voters, len(names))
         self.role = "FOLLOWER"
         self.is_starting = False
         """Whether it has not read its term from the disk yet."""
@@ -284,10 +285,24 @@ def _others(lines: Sequence[Found]) -> Iterator[str]:
     )
 
 
+def _voters(members: Members) -> int:
+    """How many members vote, as far as the answers before a victory tell; 0 if they do not. Some may have no vote."""
+    granted = Counter(
+        (name, one.told["term"], one.told["dry"])
+        for name, lines in members.found.items()
+        for one in lines
+        if one.name == "answer" and one.told["granted"]
+    )
+    won = {(name, one.told["term"], False) for name, own in members.found.items() for one in own if one.name == "win"}
+    most = max((granted[key] for key in won), default=0)
+    return most and 2 * most + 1
+
+
 def _read(told: Members) -> Logs:
     members = named(told, _others)
     names = [*members.found, *members.missing]
-    made = read_each(members, lambda name: _Member(name, names))
+    voters = next((int(one["voters"]) for one in members.told if "voters" in one), 0) or _voters(members) or len(names)
+    made = read_each(members, lambda name: _Member(name, names, voters))
     first = {one.name: one.first_term for one in made}
     for event, term in (one for member in made for one in member.heard):
         begins = first.get(event.sender)

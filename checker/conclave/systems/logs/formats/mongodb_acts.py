@@ -26,7 +26,7 @@ def evidence(members: Members, unsure: frozenset[str]) -> Evidence:
 def _acts(name: str, lines: Sequence[Found], counts: bool) -> Iterator[Act]:
     voters, stood = 0, None
     asked: set[str] = set()
-    for one in lines:
+    for one, following in zip(lines, [*(one.name for one in lines[1:]), ""], strict=False):
         line, told, term, sender = (
             one.line,
             one.told,
@@ -43,7 +43,8 @@ def _acts(name: str, lines: Sequence[Found], counts: bool) -> Iterator[Act]:
             case "config":
                 voters = told["voters"]
             case "term":
-                yield Act(Does.TERM, line, told["old"] if told["old"] > 0 else None)
+                is_stored = told["old"] == 0 and (told["term"] > 1 or following in ("stored_term", ""))
+                yield Act(Does.TERM, line, None if is_stored or told["old"] < 0 else told["old"])
                 yield Act(Does.TERM, line, term)
             case "dry_run":
                 yield Act(Does.STAND, line, told["term"] + 1, is_trial=True, is_whole=counts, voters=voters)

@@ -57,12 +57,15 @@ LATE = 2.0
 class _Member(Telling):
     """Makes steps of the lines of one member."""
 
-    def __init__(self, name: str) -> None:
+    def __init__(self, name: str, own_id: str, rivals: Sequence[float]) -> None:
         super().__init__(name)
+        self.names, self.rivals = (name, own_id), rivals
         self.last: Line | None = None
         """Its last line that tells of the lock."""
         self.may_own = False
         """Whether the lock is its own, unless it has expired."""
+        self.saw_other = False
+        """Whether it has had work to do under another owner of the lock: a primary does, before it can follow."""
         self.sees: str | None = None
         self.back: str | None = None
         """The step by which it comes back, if it is down or does not reach the store."""
@@ -70,6 +73,8 @@ class _Member(Telling):
     def read(self, lines: Sequence[Found]) -> None:
         for one in lines:
             self.found = one
+            if one.name in ("owner", *HOLDS):
+                self.saw_other = one.name == "owner" and one.told["owner"] not in self.names
             if one.name not in (*REASONS, "lose", "owner"):
                 getattr(self, f"on_{one.name}")(one.told)
                 self.last = one.line if one.name in OWNED else self.last
@@ -121,15 +126,21 @@ class _Member(Telling):
         self.tell(What.LEADS)
 
     def on_follow(self, told: Told) -> None:
-        if self.leads:
-            self.stop("hang", "go_on")
-            if self.last is not None:
-                self.facts.append(Fact(What.ENDS, self.name, self.last, why="stopped renewing its lock"))
+        if self.leads and self.last is not None:
+            if (self.saw_other and not self.is_contested()) or self.found.line.time - self.last.time > SILENCE:
+                self.stop("hang", "go_on")
+            self.facts.append(Fact(What.ENDS, self.name, self.last, why="stopped renewing its lock"))
         if self.back is not None or told["leader"] != self.sees:
             self.come_back()
             self.begin("look", message=None, given={"sees": None})
             self.after(sees=told["leader"], writes=False)
         self.leads, self.may_own, self.sees = False, False, told["leader"]
+
+    def is_contested(self) -> bool:
+        """Whether another member got the lock at the same time as this one did: no shutdown is that fast."""
+        since = self.facts[-1].line.time
+        place = bisect_left(self.rivals, since - LATE)
+        return place < len(self.rivals) and self.rivals[place] < since + LATE
 
     def on_offline(self, told: Told) -> None:
         self.step_down("did not reach etcd")
@@ -163,7 +174,8 @@ def _told_by_others(members: Members) -> dict[str, list[Found]]:
         key=lambda one: one[1].line.time,
     )
     found: dict[str, list[Found]] = {}
-    owner = None
+    is_new = any("initialized a new cluster" in one.line.message for _, one in lines)
+    owner = "" if is_new else None
     for name, one in lines:
         named = one.told["leader"] if one.name == "follow" else name
         if one.name in (*HOLDS, "follow") or owner is None:
@@ -174,12 +186,16 @@ def _told_by_others(members: Members) -> dict[str, list[Found]]:
     return found
 
 
+def _ahead(members: Members, name: str, other: str) -> float:
+    """By how much the clock of a member may be ahead of another one's, as the beginnings of their logs show."""
+    return max(members.found[name][0].line.time - members.found[other][0].line.time, 0) if name in members.found else 0
+
+
 def _is_overtaken(name: str, members: Members, last: Line, takes: Mapping[str, Sequence[float]], since: float) -> bool:
     """Whether another member got the lock clearly before the last line of a leader."""
     for other, times in takes.items():
-        ahead = max(members.found[name][0].line.time - members.found[other][0].line.time, 0)
         place = bisect_left(times, since + LATE)
-        if other != name and place < len(times) and times[place] < last.time - LATE - ahead:
+        if other != name and place < len(times) and times[place] < last.time - LATE - _ahead(members, name, other):
             return True
     return False
 
@@ -189,11 +205,17 @@ def _read(members: Members) -> Logs:
     hearsay = _told_by_others(members)
     takes = {name: [one.line.time for one in own if one.name == "take"] for name, own in members.found.items()}
     for name in (*members.found, *members.missing):
-        member = _Member(name)
+        member = _Member(
+            name, members.ids[name], sorted(time for other in takes if other != name for time in takes[other])
+        )
         member.read([*hearsay.get(name, ()), *members.found.get(name, ())])
         if member.last is not None and member.may_own and member.back is None:
             since = member.facts[-1].line.time
-            is_replaced = any(times and times[-1] > since for other, times in takes.items() if other != name)
+            is_replaced = any(
+                times and times[-1] + _ahead(members, name, other) > since
+                for other, times in takes.items()
+                if other != name
+            )
             if name in members.missing or (is_replaced and not _is_overtaken(name, members, member.last, takes, since)):
                 member.stop("crash", "restart")
         made.append(member)

@@ -52,5 +52,4 @@ def _acts(lines: Sequence[Found]) -> Iterator[Act]:
                 yield Act(Does.FAIL, line, why="another member got the lock first")
             case name if name in REASONS:
                 yield Act(Does.FAIL, line, why=REASONS[name])
-        if one.name != "owner" or last is None or last.name != "follow" or one.told["owner"] != last.told["leader"]:
-            last = one
+        last = one

@@ -316,20 +316,23 @@ class _Cluster:
         """Whether no log tells what a node did in a term, or not all of it."""
         if name in self.missing or term <= self.begins[name]:
             return True
-        place = bisect_right(self.killed[name], (term, inf))
-        return term > self.ends[name] or (place > 0 and term <= self.killed[name][place - 1][1])
+        place = bisect_right(self.killed[name], term, key=lambda one: one[0])
+        if place == 0 or term > self.killed[name][place - 1][1]:
+            return term > self.ends[name]
+        won = (self.won[winner, term] for winner in self.winners.get(term, ()))
+        return min(won, default=0) <= self.killed[name][place - 1][2]
 
 
-def _killed(lines: Sequence[Found]) -> Iterator[tuple[int, float]]:
-    """The last term that a node told before it was killed, and the first one afterwards."""
-    term, last, kills = 0, "stop", 0
+def _killed(lines: Sequence[Found]) -> Iterator[tuple[int, float, float]]:
+    """The last term that a node told before it was killed, the first one afterwards, and when it was back."""
+    term, last, back = 0, "stop", None
     for one in lines:
-        kills += one.name == "start" and last != "stop"
+        back = one.line.time if one.name == "start" and last != "stop" else back
         last = one.name
         if "term" in one.told:
-            yield from [(term, int(one.told.get("old") or one.told["term"]))] if kills else []
-            term, kills = max(term, int(one.told["term"])), 0
-    yield from [(term, inf)] if kills else []
+            yield from [(term, int(one.told.get("old") or one.told["term"]), back)] if back is not None else []
+            term, back = max(term, int(one.told["term"])), None
+    yield from [(term, inf, back)] if back is not None else []
 
 
 def _of_queues(files: ByFile) -> ByFile:

@@ -17,7 +17,7 @@ from conclave.systems.logs.event import PERHAPS_AGAIN, RESTARTED, Event, Logs, W
 from conclave.systems.logs.format import Format, Found, Members, Told, matching
 from conclave.systems.logs.formats.sentinel_acts import evidence
 from conclave.systems.logs.formats.sentinel_lines import PATTERNS, UNDER_WAY, looks, prepare
-from conclave.systems.logs.naming import named, renamed
+from conclave.systems.logs.naming import named
 from conclave.systems.logs.telling import Telling, logs_of, read_each
 
 IN_FAILOVER = ("start", "stand", "update", *UNDER_WAY)
@@ -150,8 +150,8 @@ class _Member(Telling):
             self.seen()
         else:
             event = self.begin("win", message=None)
-            if self.has_other_votes or 2 * len(self.granted) + 2 > self.cluster.places > 1:
-                event.given["votes"] = self.cluster.names  # one that was replaced does not count
+            if self.has_other_votes or (self.granted and self.cluster.has_too_many):
+                event.given["votes"] = self.cluster.names  # ``rules.py`` counts them
         self.leads, self.is_manual = True, False
         self.after(phase="ELECTED")
         self.tell(What.LEADS, self.term)
@@ -224,9 +224,9 @@ class _Cluster:
             for name, found in members.found.items()
             if found[0].name != "start" or any(one.name == "down" for one in found)
         }
-        self.places = len({one.told["place"] for one in lines if one.told.get("place")})
-        self.places = self.places if self.places < len(self.names) - 1 and self.is_whole else 0
-        """How many addresses the sentinels have, if that is fewer than their ids."""
+        addresses = {one.told["place"] for one in lines if one.told.get("place")}
+        self.has_too_many = not self.is_whole or 0 < len(addresses) < len(self.names)
+        """Whether there may be more names than sentinels: one that is replaced gets a new id."""
 
     def server(self, told: Told) -> int:
         """The number of a server."""
@@ -245,23 +245,14 @@ class _Cluster:
         return self.promoted.get(server, time) < time or (self.is_whole and self.first_begun == 1)
 
 
-def _others(lines: Sequence[Found]) -> Iterator[str]:
-    """The sentinels that some lines tell apart from their own."""
-    return (name for one in lines for key in ("sender", "target", "leader") if (name := one.told.get(key)))
-
-
-def _by_votes(members: Members) -> Members:
-    """Logs that could be those of the same sentinels are given to them in any order, if they have the same votes."""
-    nameless = _nameless(members)
-    voters = [name for name in members.missing if name not in members.down]
-    votes = {
-        frozenset((one.told["leader"], one.told["epoch"]) for one in members.found[name] if one.name == "vote")
-        for name in nameless
-    }
-    spoken = {other for name in nameless for other in _others(members.found[name])}
-    if len(votes) == 1 and len(voters) == len(nameless) and not spoken & set(voters):
-        return renamed(members, dict(zip(voters, nameless, strict=True)))
-    return members
+def _others(lines: Sequence[Found], every: Sequence[Told]) -> Iterator[str]:
+    """The sentinels that have not written some lines: those that the lines name, and those that vote otherwise."""
+    yield from (name for one in lines for key in ("sender", "target", "leader") if (name := one.told.get(key)))
+    votes = {one.told["epoch"]: one.told["leader"] for one in lines if one.name == "vote"}
+    epochs = {one.told["epoch"] for one in lines if one.name == "epoch"}
+    for told in every:
+        if "sender" in told and told.get("epoch") in epochs and votes.get(told["epoch"]) != told["leader"]:
+            yield told["sender"]
 
 
 def _nameless(members: Members) -> list[str]:
@@ -274,7 +265,7 @@ def _nameless(members: Members) -> list[str]:
 
 
 def _read(spoken: Members) -> Logs:
-    members = _by_votes(named(spoken, _others))
+    members = named(spoken, lambda lines: _others(lines, spoken.told))
     cluster = _Cluster(members)
     made = read_each(members, lambda name: _Member(name, cluster))
     steps: list[Event] = [event for member in made for event in member.steps]

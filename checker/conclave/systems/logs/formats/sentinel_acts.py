@@ -16,15 +16,18 @@ def evidence(members: Members) -> Evidence:
     """The acts of all sentinels."""
     found = members.found
     unsure = frozenset(name for name, lines in found.items() if not any("me" in one.told for one in lines))
-    counts = any(one.name in ("answer", "start", "sentinel") for lines in found.values() for one in lines)
+    counts = any(one.name in ("answer", "start") for lines in found.values() for one in lines)
+    stands = any(one.name == "stand" for lines in found.values() for one in lines)
     met = {name: {one.told["sender"] for one in lines if one.name == "sentinel"} for name, lines in found.items()}
     is_known = all(lines[0].name == "start" and met[name] == set(found) - {name} for name, lines in found.items())
-    acts = {name: list(_acts(name, lines, counts)) for name, lines in found.items()}
+    acts = {name: list(_acts(name, lines, counts, stands)) for name, lines in found.items()}
     always = frozenset({Does.VOTE} if any(one.name == "vote" for lines in found.values() for one in lines) else ())
     return Evidence(acts, unsure, always, tuple(found) if is_known and not members.missing else (), term="epoch")
 
 
-def _acts(name: str, lines: Sequence[Found], counts: bool) -> Iterator[Act]:
+def _acts(name: str, lines: Sequence[Found], counts: bool, stands: bool) -> Iterator[Act]:
+    """counts, stands: whether the logs have such lines, which a level or a filter may leave out."""
+    idle: Line | None = None
     epoch: int | None = None
     stood: int | None = None
     quorum, is_manual = 0, False
@@ -69,6 +72,7 @@ def _acts(name: str, lines: Sequence[Found], counts: bool) -> Iterator[Act]:
             case "answer" if int(told["epoch"]) == epoch:
                 yield Act(Does.MISS, line, epoch, told["sender"], why=f"voted for {told['leader']}")
             case "win":  # an operator's failover takes no votes
+                yield from [Act(Does.YIELD, idle), Act(Does.LEAD, line)] if idle and stands else []
                 is_plain = stood is not None and stood == epoch and not is_manual
                 yield Act(Does.WIN, line, stood if is_plain else None, voters=len(places) + 1, needed=quorum)
                 stood = None
@@ -76,4 +80,6 @@ def _acts(name: str, lines: Sequence[Found], counts: bool) -> Iterator[Act]:
                 yield Act(Does.FAIL, line, voters=len(places) + 1, needed=quorum, why="was not elected in time")
             case "no_replica":
                 yield Act(Does.FAIL, line, why="was elected, and found no replica to promote")
+        if one.name in ("start", "switch", "abort", "no_replica", "stand"):
+            idle = None if one.name == "stand" else line
         before = one.name

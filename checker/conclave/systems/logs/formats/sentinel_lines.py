@@ -88,6 +88,8 @@ def _by_origin(lines: Sequence[Found]) -> list[Found]:
         key = origin, told.get("group", "")
         if one.name in ("manual", "odown"):
             causes[key] = one.name == "manual"
+        elif one.name == "switch":
+            causes.pop(key, None)
         elif one.name == "stand":
             told["is_manual"] = causes.get(key)
             if causes.get(key):

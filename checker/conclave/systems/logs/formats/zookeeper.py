@@ -44,7 +44,7 @@ PATTERNS = {
         rf"proposed zxid={_ZXID}, proposed election epoch={_ROUND}",
         "leave": rf"About to leave FLE instance: leader= ?(?P<leader>\d+), zxid={_ZXID}, my id= ?(?P<me>\d+), "
         rf"my state= ?{_STATE}",
-        "state": rf"(?:^|[\]\-:>|)] +){_STATE}\s*$",
+        "state": rf"(?:^|(?<!state)[\]\-:>|)] +){_STATE}\s*$",
         "compare": r"\bid: (?P<leader>\d+), proposed id: -?\d+, zxid: 0x(?P<zxid>[0-9a-f]+), proposed zxid: ",
         "serve": r"Have quorum of supporters.*processed zxid: 0x(?P<first>[0-9a-f]+)",
         "no_answer": r"Cannot open (?:secure )?channel to (?P<target>\d+) at election address",
@@ -92,7 +92,11 @@ class _Server(Telling):
         self.adopted: list[Found] = []
         """Lines that tell of a new vote, until it is known which step that was."""
 
+    has_all = False
+    """Whether its log has all notifications that it may still deal with."""
+
     def on_start(self, told: Told) -> None:
+        self.has_all = True
         if self.is_up and self.steps:
             self.stop()
             self.begin("crash")
@@ -210,10 +214,13 @@ class _Server(Telling):
         names = ("sender", "leader", "zxid", "round")
         places = (k for k, one in enumerate(self.queue) if all(one.told[name] == told[name] for name in names))
         place = next((k for k in places if self.queue[k].told["state"] == "LOOKING"), None)
-        if place is None:
+        if place is None and self.has_all:
             event = self.count({**told, "state": "LOOKING"})
             event.had["votes"] = f"this one, for {told['sender']} has not said so"
             return
+        if place is None:  # it was heard before the log begins
+            place = 0
+            self.queue.insert(0, replace(self.found, told={**told, "state": "LOOKING"}))
         earlier, note, self.queue = self.queue[:place], self.queue[place], self.queue[place + 1 :]
         for one in earlier:
             self.answer(one)
@@ -261,7 +268,7 @@ class _Server(Telling):
             self.cluster.led[self.name] |= {(state, told["leader"], round) for round in rounds}
         self.adopted.clear()
         self.queue.clear()
-        self.waits = False
+        self.waits, self.has_all = False, True
         self.state = state
         self.lead(state)
 
@@ -361,23 +368,16 @@ def _id(name: str) -> int:
     return int(name) if name.isdigit() else UNKNOWN
 
 
-def _observers(members: Members) -> list[str]:
-    """The servers without a vote: they say so, and propose no log when they look for a leader."""
-    return [
-        name
-        for name, lines in members.found.items()
-        if any(
-            one.name == "observe"
-            or one.told.get("zxid") == NO_LOG
-            or "OBSERVING" in (one.told.get("own"), one.name != "hear" and one.told.get("state"))
-            for one in lines
-        )
-        and not any(one.name == "look" and one.told["zxid"] != NO_LOG for one in lines)
-    ]
+def _observes(lines: Sequence[Found]) -> bool:
+    """Whether a server has no vote: it says so, or proposes no log when it looks for a leader."""
+    states = {one.told.get("own") or one.told.get("state") for one in lines}
+    proposed = {one.told["zxid"] for one in lines if one.name == "look"}
+    says_so = "OBSERVING" in states or NO_LOG in proposed or any(one.name == "observe" for one in lines)
+    return says_so and proposed <= {NO_LOG} and not states & {"LEADING", "FOLLOWING"}
 
 
 def _read(every: Members) -> Logs:
-    observers = _observers(every)
+    observers = [name for name, lines in every.found.items() if _observes(lines)]
     notes = tuple(f"{name} is an observer: it has no vote, and is left out" for name in observers)
     voting = {
         name: [one for one in lines if one.told.get("sender") not in observers and one.told.get("zxid") != NO_LOG]
@@ -397,6 +397,7 @@ def _steps(members: Members) -> Logs:
     servers = [_Server(name, cluster) for name in members.found]
     for server in servers:
         server.read(members.found[server.name])
+        server.stop()
     for event, note in (one for server in servers for one in server.heard):
         event.unlogged = cluster.is_amid(note, event.time)
     facts = tuple(fact for one in servers for fact in one.facts)

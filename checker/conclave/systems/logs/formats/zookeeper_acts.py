@@ -80,7 +80,7 @@ class _Server:
         if self.looks:
             heard = {sender for senders in self.named.values() for sender in senders}
             votes, voters = len(self.named.get(self.vote, set()) | {self.name}), len(self.voters | heard)
-            yield Act(Does.FAIL, self.lines[-1].line, votes=votes, voters=voters, why="still looks for a leader")
+            yield Act(Does.FAIL, self.lines[-1].line, votes=votes, voters=voters, why="has no leader when its log ends")
 
     def send(self, found: Found) -> Iterator[Act]:
         """The first notification of an election is for the server itself."""

@@ -1,0 +1,53 @@
+"""A healthy cluster is never accused, however its logs are cut, named or timed."""
+
+from __future__ import annotations
+
+from contextlib import suppress
+from pathlib import Path
+from random import Random
+
+import pytest
+
+from conclave.base.errors import UsageError
+from conclave.systems.logs.files import Files
+from conclave.systems.logs.rules import breaches
+from tests.random_cases import cases, some
+from tests.systems.logs.samples import GROUPS, judged, samples, saved, system_of
+from tests.systems.logs.variants import VARIANTS
+
+HEALTHY = samples("healthy")
+SHORT = sorted(name for name, logs in HEALTHY.items() if sum(map(len, logs.values())) < 400)
+SYSTEMS = sorted(set(map(system_of, HEALTHY)))
+
+
+@pytest.mark.parametrize("sample", [*some(SHORT, 20), *some(sorted(HEALTHY.keys() - SHORT), 3)])
+def test_a_healthy_cluster_is_explained(tmp_path: Path, sample: str) -> None:
+    status, found = judged(sample, HEALTHY[sample], tmp_path)
+    assert status == 0, (found.breaches, found.doubts)
+
+
+@pytest.mark.parametrize("system", SYSTEMS)
+@pytest.mark.parametrize("variant", VARIANTS)
+def test_no_variant_is_accused(tmp_path: Path, system: str, variant: str) -> None:
+    names = [name for name in (HEALTHY if cases(4) > 1 else SHORT) if system_of(name) == system]
+    for seed in range(cases(4) ** 2):
+        random = Random(f"{system} {variant} {seed}")
+        sample = random.choice(names)
+        status, found = judged(sample, VARIANTS[variant](HEALTHY[sample], random), tmp_path / str(seed))
+        assert status != 1, (sample, seed, found.breaches)
+        assert status == 0 or variant not in ("backward", "renamed"), (sample, seed, found.doubts)
+
+
+@pytest.mark.parametrize("system", SYSTEMS)
+def test_no_cut_breaks_a_rule(tmp_path: Path, system: str) -> None:
+    """Without the search, many more cuts can be tried: each log on its own, and some logs left out."""
+    for sample in some([name for name in SHORT if system_of(name) == system], 2):
+        files = Files(saved(HEALTHY[sample], tmp_path / sample), GROUPS.get(sample, ""))
+        files.read()
+        whole, random = {name: file.found for name, file in files.files.items()}, Random(sample)
+        for attempt in range(cases(60)):
+            for name, found in whole.items():
+                first, last = sorted(random.choices(range(len(found) + 1), k=2))
+                files.files[name].found = found[random.choice([0, first]) : random.choice([None, last])]
+            with suppress(UsageError):
+                assert not breaches(files.read().evidence), (sample, attempt)
