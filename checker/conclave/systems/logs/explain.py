@@ -28,7 +28,7 @@ from conclave.systems.logs.event import Event, Line, Logs
 from conclave.systems.logs.fits import Names, check_event
 from conclave.systems.logs.hidden import hidden_by_ends
 from conclave.systems.logs.in_transit import with_messages
-from conclave.systems.logs.leaders import Lead, hearsay, leads, told_by
+from conclave.systems.logs.leaders import HEARSAY, Lead, hearsay, leads, told_by
 from conclave.systems.logs.rules import Breach, breaches, founded_anew
 from conclave.systems.logs.search import Order, Point, Search
 from conclave.systems.logs.told_steps import Stuck, ToldSteps
@@ -101,7 +101,14 @@ class Explanation:
         """Who led when."""
         if self.logs.evidence is None:
             return leads(list(told_by(self.trace, self.told, self.names)))
-        return leads([*self.logs.facts, *hearsay(self.logs.evidence, self.logs.facts)])
+        found = leads([*self.logs.facts, *hearsay(self.logs.evidence, self.logs.facts)])
+        if not self.logs.missing:
+            return found
+        # A member without a log may have led in a term that is left out.
+        return [
+            one if one.term <= before + 1 or one.why == HEARSAY else replace(one, gap=None, why="")
+            for before, one in zip([1, *(one.term for one in found)], found, strict=False)
+        ]
 
     @cached_property
     def failures(self) -> list[Failure]:
