@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import argparse
 import inspect
+import re
 from pathlib import Path
 from typing import Any
 
@@ -28,7 +29,7 @@ WITHOUT_WORDS = {
 def summary(name: str, value: Any) -> str:
     """What a name stands for, in a sentence."""
     words = WITHOUT_WORDS.get(name) or (inspect.getdoc(value) or "").partition("\n\n")[0]
-    return " ".join(words.split()).replace("``", "`").rstrip(":").replace("|", "\\|")
+    return re.sub(":+$", ".", " ".join(words.split())).replace("``", "`").replace("|", "\\|")
 
 
 def page() -> str:

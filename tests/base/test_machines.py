@@ -43,7 +43,7 @@ def _on_loopback(tmp_path_factory: pytest.TempPathFactory) -> Iterator[None]:
         patch.setenv("HOME", str(home))
         patch.setenv("RAY_USAGE_STATS_ENABLED", "0")
         patch.setenv("RAY_ENABLE_WINDOWS_OR_OSX_CLUSTER", "0")  # on Linux, too: the address of the node is loopback
-        pytest.importorskip("ray", reason="needs Ray: pip install 'conclave[cluster]'")
+        pytest.importorskip("ray", reason="needs Ray: pip install ray")
         patch.setattr("ray._private.ray_constants.ENABLE_RAY_CLUSTER", False)
         yield
 

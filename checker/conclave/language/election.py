@@ -24,7 +24,7 @@ def all_but(*names: str) -> AllBut:
 
 
 class Election(FailureDetector, Clocks, UnreliableLinks):
-    """Nodes that may crash, restart and suspect each other, links that may lose, and the view that specs speak of.
+    """Base of elections: nodes and links that may fail, and methods such as ``is_leader`` that the properties read.
 
     To write an election of your own, subclass it and say
 

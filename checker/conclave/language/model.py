@@ -65,10 +65,10 @@ class _NoState(dict[str, Plain]):
 
 
 class Model:
-    """Base of all models. A subclass declares, in its body and in this order of reading:
+    """Base of all models: a subclass declares parameters, types, variables, rules and properties.
 
-    parameters (``n = Param(3, "nodes")``), types (capitalized: ``Node = Range(n)``), variables (lower case:
-    ``status = Map(Node, Status)``, ``round = Var(Range(8))``), then rules, properties and helper methods.
+    Parameters (``n = Param(3, "nodes")``) come first, then types (capitalized: ``Node = Range(n)``), variables
+    (lower case: ``status = Map(Node, Status)``, ``round = Var(Range(8))``), then rules, properties and helper methods.
 
     ``Model(n=4)`` binds the parameters (``UsageError`` for one that does not exist or does not fit) and
     holds one state at a time, which rules read and write as attributes of ``self``.

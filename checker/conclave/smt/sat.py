@@ -148,7 +148,7 @@ class CadicalSolver(SatSolver):
 
 
 def sat_solver(limits: Limits) -> SatSolver:
-    """CaDiCaL where it is installed (``pip install conclave[cadical]``), otherwise Z3."""
+    """CaDiCaL where it is installed (``pip install python-sat``), otherwise Z3."""
     return CadicalSolver(limits) if find_spec("pysat") is not None else Z3Solver(limits)
 
 
