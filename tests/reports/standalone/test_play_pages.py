@@ -2,14 +2,21 @@
 
 from __future__ import annotations
 
+import base64
+import hashlib
 import json
+import re
+import tempfile
+import time
 from pathlib import Path
+from urllib.parse import quote
 
 import pytest
 
-from conclave import explore
+from conclave import check, explore
 from conclave.checking.find_model import find_model
 from conclave.language.parameter_words import parse_parameters
+from tests.reports.browser import browser
 
 DOCS = Path(__file__).parents[3] / "docs"
 
@@ -23,6 +30,9 @@ ELECTIONS = {
     "raft": "raft n=3 crashes=1",
 }
 """By the name of the file: what one explores in it."""
+
+PICTURED = {"bully": "uniqueness", "lease": "no late write"}
+"""The pages that play.md has a picture of, each at the end of the counterexample to this property."""
 
 
 def written(name: str) -> str:
@@ -45,11 +55,36 @@ def test_the_page_says_what_holds_of_the_model(name: str) -> None:
     assert told(stored) == told(written(name)), AGAIN
 
 
+@pytest.mark.parametrize("name", ELECTIONS)
+def test_browsers_run_the_scripts_of_the_stored_page(name: str) -> None:
+    """The page's policy names each script by its hash, so that any edit by hand disables it."""
+    stored = (DOCS / "play" / f"{name}.html").read_text()
+    scripts = re.findall(r"<script>(.*?)</script>", stored, re.S)
+    hashes = [base64.b64encode(hashlib.sha256(script.encode()).digest()).decode() for script in scripts]
+    assert hashes and [one for one in hashes if f"sha256-{one}" not in stored] == [], AGAIN
+
+
 def test_the_docs_list_every_page_with_its_command() -> None:
     text = (DOCS / "play.md").read_text()
     assert [name for name, told in ELECTIONS.items() if f"(play/{name}.html)" not in text or told not in text] == []
 
 
+def take_pictures() -> None:
+    """Write the pictures of play.md, as Chromium shows the stored pages."""
+    with tempfile.TemporaryDirectory() as profile, browser(Path(profile)) as window:
+        window.dark(False)
+        for name, violated in PICTURED.items():
+            model, *words = ELECTIONS[name].split()
+            parameters = parse_parameters(find_model(model), words)
+            trace = check(model, properties=[violated], **parameters).violated[violated].trace
+            steps = "/".join(quote(one.step.name, safe="") for one in trace.steps)
+            window.size(1280, 420 + 45 * len(trace))
+            window.open(f"{(DOCS / 'play' / f'{name}.html').as_uri()}#{len(trace)}/0/{steps}")
+            time.sleep(4)  # the page searches for three seconds
+            window.driver.save_screenshot(str(DOCS / "play" / f"{name}.png"))
+
+
 if __name__ == "__main__":
     for one in ELECTIONS:
         (DOCS / "play" / f"{one}.html").write_text(written(one))
+    take_pictures()
