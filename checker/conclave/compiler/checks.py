@@ -6,6 +6,7 @@ from collections.abc import Callable, Iterable, Iterator
 from contextlib import contextmanager
 from pathlib import Path
 from typing import Any
+from weakref import WeakKeyDictionary
 
 from conclave.base.errors import ModelMistake
 from conclave.compiler.system import TransitionSystem
@@ -22,6 +23,10 @@ MOST_MISTAKES = 50
 """So many are shown at once."""
 
 
+_LOOKED_AT: WeakKeyDictionary[Model, dict[tuple[Any, bool], Any]] = WeakKeyDictionary()
+"""By model and function, what ``_look_at`` has found: properties call the same functions again and again."""
+
+
 def mistakes_in_source(model: Model) -> list[ModelMistake]:
     """What is wrong with the class, its rules, invariants, initial conditions and ``is_alive``; see ``mistakes_in``."""
     functions = [rule.function for rule in model.rules if rule.action is Action.METHOD and rule.function]
@@ -33,6 +38,7 @@ def mistakes_in_source(model: Model) -> list[ModelMistake]:
 
 def mistakes_in(model: Model, functions: Iterable[Callable[..., Any]]) -> list[ModelMistake]:
     """What the language does not have in functions of the model, and in whatever functions they call."""
+    known = _LOOKED_AT.setdefault(model, {})
     waiting = [(function, True) for function in functions]
     seen: set[Callable[..., Any]] = {when, within}
     found: list[ModelMistake] = []
@@ -41,7 +47,9 @@ def mistakes_in(model: Model, functions: Iterable[Callable[..., Any]]) -> list[M
         if function in seen:
             continue
         seen.add(function)
-        mistakes, further = _look_at(function, is_method, model)
+        if (function, is_method) not in known:
+            known[function, is_method] = _look_at(function, is_method, model)
+        mistakes, further = known[function, is_method]
         found.extend(mistakes)
         waiting.extend(further)
     return found
