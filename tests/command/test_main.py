@@ -116,7 +116,7 @@ def test_a_mistake_in_a_model_names_its_line(tmp_path: Path, capsys: pytest.Capt
     assert main(["run", str(path)]) == 2
     error = capsys.readouterr().err
     assert "mine.py:9:9: with is not part of the language of models" in error
-    assert "for j in self.Node" in error and "Traceback" not in error
+    assert "keep the body alone" in error and "Traceback" not in error
 
 
 def test_options_may_stand_anywhere_after_the_command(capsys: pytest.CaptureFixture[str]) -> None:
