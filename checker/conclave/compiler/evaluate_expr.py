@@ -36,11 +36,12 @@ def _values(order: Sequence[Expr], cells: Sequence[Any]) -> dict[Expr, Any]:
     """The values of expressions that are given with all their arguments before them."""
     known: dict[Expr, Any] = {}
     for expr in order:
-        known[expr] = _value(expr, [known[arg] for arg in expr.args], cells)
+        known[expr] = value_of(expr, [known[arg] for arg in expr.args], cells)
     return known
 
 
-def _value(expr: Expr, args: list[Any], cells: Sequence[Any]) -> Any:
+def value_of(expr: Expr, args: list[Any], cells: Sequence[Any]) -> Any:
+    """The value of an expression whose arguments have these values."""
     op = expr.op
     if op in _BINARY:
         return _BINARY[op](*args)

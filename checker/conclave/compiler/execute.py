@@ -16,6 +16,7 @@ from conclave.compiler.evaluator import Evaluator
 from conclave.compiler.expr import Expr, Kind, TooLarge
 from conclave.compiler.iteration import is_ordered, visit
 from conclave.compiler.local_names import Names, merged
+from conclave.compiler.loop_ends import Survivors
 from conclave.compiler.sequences import demand_order
 from conclave.compiler.set_order import Turns
 from conclave.compiler.symbolic_values import BOXES, NONE, NOTHING, Cases, Closure, Display, Frame, Stream, Value
@@ -281,6 +282,7 @@ class Executor:
 
         def turns() -> None:
             entered: list[tuple[Fork, Names]] = []
+            survivors = Survivors()
             for done in range(MOST_WHILE_TURNS + 1):
                 keep_going()
                 frame.start = context.path
@@ -288,6 +290,8 @@ class Executor:
                 if condition is false:
                     break
                 if not condition.is_const:
+                    if not survivors.remain(condition) and done:  # as in a loop that empties a set or a queue
+                        break
                     entered.append((context.fork(condition), frame.names))
                 frame.names = dict(frame.names)
                 if done == MOST_WHILE_TURNS:
