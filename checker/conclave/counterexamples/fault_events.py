@@ -44,6 +44,8 @@ class Plights:
 
     def said(self, message: Message) -> str:
         """``VOTE (term=1)``; a message without a name by its content: ``the message 3``."""
+        if message.content is None:
+            return "the message"
         words = content_words(self.model, message)
         is_class = isinstance(self.model.networks[message.network].carries, ClassType | UnionType)
         if is_class or has_tables(self.model):  # the words are the repr of a Python object
