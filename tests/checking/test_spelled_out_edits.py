@@ -6,6 +6,9 @@ import pytest
 
 from conclave import check
 from conclave.base.errors import ModelMistake
+from conclave.command.main import main
+
+pytestmark = pytest.mark.filterwarnings("ignore:the model has only one state")
 
 HEAD = """\
 from dataclasses import dataclass, replace
@@ -110,6 +113,59 @@ def test_a_constructor_becomes_initial_values(run, declared, assigned, claim):
     assert run(source.replace(constructor, "").replace(declared, f"{declared[:-1]}, {initial})")).holds
 
 
+@pytest.mark.parametrize(
+    ("name", "declared", "used"),
+    [("values", "Range(3)", "max({})"), ("most", "Param(2)", "{}")],
+)
+def test_a_declaration_outside_of_the_class_is_brought_in(run, name, declared, used):
+    def source(line, named):
+        return (
+            f"{HEAD}{name} = {declared}\nclass M(Model):\n    {line}\n    x = Var(Range(3))\n"
+            f"    @rule\n    def put(self): self.x = {used.format(named)}\n"
+        )
+
+    with pytest.raises(ModelMistake) as refused:
+        run(source("", name))
+    edit = re.fullmatch("add the line (.*) to the body of the class, and write (.*)", refused.value.remedy)
+    assert run(source(*edit.groups())).figures.states == 2
+
+
+@pytest.mark.parametrize("engine", ["explorer", "bmc"])
+def test_a_record_outside_of_the_class_is_the_same_as_inside(tmp_path, engine):
+    body = RING.format(carries="Hop", first="{0}(count=1)", next="{0}(count=m.count + 1, late=m == {0}(count=2))")
+    body += "    last = Var(Hop, initial=Hop(count=3))\n    @invariant\n    def early(self):\n"
+    body += "        return not any(m.late for i in self.Node for m in self.net.between(i, 1 - i))\n"
+    traces = []
+    for name, inside in (("Hop", ""), ("self.Hop", "; Hop = Hop")):
+        path = tmp_path / f"hops{len(traces)}.py"
+        head = f"{HEAD}Hop = Record(count=Range(9), late=Bool)\nclass M(Model):\n    Node = Range(2){inside}"
+        path.write_text(head + body.format(name))
+        traces.append(check(str(path), properties=["early"], engine=engine).violated["early"].trace)
+    assert len(traces[0]) == 3 and traces[0].states == traces[1].states
+
+
+def test_conditions_with_commas_are_joined(run):
+    source = (
+        f"{HEAD}class M(Model):\n    x = Var(int)\n    @rule\n    def up(self):\n        GUARD\n        self.x += 1\n"
+    )
+    with pytest.raises(ModelMistake) as refused:
+        run(source.replace("GUARD", "when(self.x == 0 or self.x == 1, self.x != 0)"))
+    assert run(source.replace("GUARD", refused.value.remedy.removeprefix("write "))).figures.states == 1
+
+
 def test_messages_without_content(run):
     source = f"{HEAD}class M(Model):\n    Node = Range(2){RING.format(carries=None, first=None, next='m')}"
     assert run(source).figures.states == 3  # before the start, and the message on either link
+
+
+@pytest.mark.parametrize(
+    ("carries", "message", "words"), [(None, None, "the message"), ("tuple[int, int]", (0, 2), "the message (0, 2)")]
+)
+def test_such_messages_are_named_in_explanations(tmp_path, capsys, carries, message, words):
+    body = RING.format(carries=f"{carries}, duplicates=1", first=message, next="m").partition(
+        "        self.net.send(\n"
+    )[0]
+    body += "        self.got += 1\n    got = Var(int)\n    @invariant\n    def once(self): return self.got < 2\n"
+    (tmp_path / "m.py").write_text(f"{HEAD}class M(Model):\n    Node = Range(2){body}")
+    assert main(["run", str(tmp_path / "m.py")]) == 1
+    assert f"{words} from node 0 to node 1 is duplicated" in " ".join(capsys.readouterr().out.split())

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
+from contextlib import suppress
 from typing import Any
 
 from conclave.compiler import comparison, dicts, local_names, operators, sets, subscripts
@@ -22,6 +23,7 @@ from conclave.compiler.symbolic_values import (
     Method,
     Place,
     SelfReference,
+    Static,
     Stream,
     Value,
     from_plain,
@@ -31,6 +33,7 @@ from conclave.compiler.symbolic_values import (
 )
 from conclave.frontend import core
 from conclave.language import types
+from conclave.language.domains import Record
 
 
 def _outer(run: Evaluator, node: core.Outer, frame: Frame) -> Any:
@@ -167,8 +170,16 @@ def _lambda(run: Evaluator, node: core.Lambda, frame: Frame) -> Closure:
     return Closure(node.function, frame, {name: run.keep(value, frame) for name, value in node.defaults})
 
 
+def _record_type(run: Evaluator, callee: core.Expression, frame: Frame) -> Static | None:
+    """The type in this model, if a name of the module stands for a ``Record``."""
+    with suppress(KeyError):
+        if isinstance(callee, core.Outer) and type(found := frame.function.outer(callee.name)) is Record:
+            return Static(run.model._resolve(found))
+    return None
+
+
 def _call(run: Evaluator, node: core.Call, frame: Frame) -> Any:
-    callee = run.evaluate(node.callee, frame)
+    callee = _record_type(run, node.callee, frame) or run.evaluate(node.callee, frame)
     if isinstance(callee, Method) and isinstance(callee.receiver, Place) and callee.receiver.optional:
         arguments: Sequence[Any] = [run.quiet(one, "an argument that", frame) for one in node.arguments]
     elif any(type(one) is core.Spread for one in node.arguments):

@@ -198,7 +198,7 @@ class Evaluator(ABC):
         """What a Python object that a name stands for means while compiling."""
         if isinstance(value, (Parameter, Domain)):
             problem = f"{node.text} is a declaration, not its value in this model"
-            raise self.refuse(problem, f"write self.{value.name or '...'}", node)
+            raise self.refuse(problem, _through_self(type(self.model), value, node.text), node)
         found = from_plain(self.terms, value)
         may_change = isinstance(value, (list, set, dict)) or (
             is_record_class(type(value)) and not is_frozen(type(value))
@@ -529,3 +529,17 @@ class Evaluator(ABC):
     def peek(self, thing: Any) -> Any:
         """What a box holds, only to tell what kind of thing it is; anything else as it is."""
         return self.context.heap.get(thing, thing.first) if type(thing) is Box else thing
+
+
+def _through_self(cls: type, declaration: Parameter | Domain[Any], written: str) -> str:
+    """How a rule gets at a declaration that it names directly."""
+    for name in dir(cls):
+        if inspect.getattr_static(cls, name, None) is declaration:
+            return f"write self.{name}"
+    name = written.rpartition(".")[2]
+    if not name.isidentifier():
+        return "declare it in the body of the class, and read it through self"
+    name = name[0].upper() + name[1:] if isinstance(declaration, Domain) else name
+    while hasattr(cls, name):
+        name += "_"
+    return f"add the line {name} = {written} to the body of the class, and write self.{name}"

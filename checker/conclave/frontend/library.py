@@ -237,7 +237,17 @@ def _plain(name: str) -> Callable[..., Expression]:
 
 
 def _guard(name: str) -> Callable[..., Expression]:
-    return lambda forms, condition: forms.builtin(name, tested(condition))
+    def form(forms: _Forms, condition: Expression, *others: Expression) -> Expression:
+        if not others:
+            return forms.builtin(name, tested(condition))
+        if isinstance(others[-1], Constant) and isinstance(others[-1].value, str):
+            others = others[:-1]  # a message, as for assert
+        parts = [
+            f"({one.text})" if " or " in one.text or " if " in one.text else one.text for one in (condition, *others)
+        ]
+        return forms.refuse(f"{name} takes one condition", f"write {name}({' and '.join(parts)})")
+
+    return form
 
 
 def _quantifier(kind: core.Reduction) -> Callable[..., Expression]:

@@ -19,7 +19,7 @@ from conclave.language import data_types, types
 from conclave.language.annotations import annotations_of
 from conclave.language.expressions import Expression, evaluate
 from conclave.language.sizes import FIRST, INT, NEGATIVE, parts_of, room_of, size_of
-from conclave.language.source_places import here, mistake_here
+from conclave.language.source_places import here, mistake_here, model_here
 from conclave.language.values import RecordLiteral
 
 T = TypeVar("T")
@@ -281,7 +281,9 @@ class Record(Domain["Record"]):
         return types.RecordType(tuple((name, of.resolve(known, model)) for name, of in self.fields.items()))
 
     def __call__(self, **fields: Any) -> Record:
-        """A value to start with, in ``initial=``: fields left out take the first value of their type."""
+        """A value, in a step or for ``initial=``: fields left out take the first value of their type."""
+        if (model := model_here()) is not None:
+            return cast(Record, model.read_domain(self, None)(**fields))
         for name in fields:
             if name not in self.fields:
                 raise ModelFault(f"a record has no field {name}; its fields are {', '.join(self.fields)}")

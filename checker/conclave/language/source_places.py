@@ -61,6 +61,19 @@ def name_here(value: object) -> str | None:
     return next((name for name, known in names.items() if known is value), None)
 
 
+def model_here() -> Any:
+    """The bound model whose method or property has called the code being executed; None if there is none."""
+    frame: FrameType | None = sys._getframe(1)
+    while frame is not None and frame.f_code.co_flags & inspect.CO_OPTIMIZED:  # no body of a class or module
+        code = frame.f_code
+        if code.co_argcount and not is_tool(code.co_filename):
+            first = frame.f_locals.get(code.co_varnames[0])
+            if hasattr(type(first), "declared_variables"):
+                return first if "initial_values" in vars(first) else None
+        frame = frame.f_back
+    return None
+
+
 def mistake_here(problem: str, remedy: str = "") -> ModelMistake:
     """A mistake in the declaration that is being executed."""
     return ModelMistake(problem, remedy, here())
