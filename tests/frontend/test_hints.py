@@ -9,6 +9,7 @@ import pytest
 from conclave.base.errors import ModelMistake
 from conclave.compiler.compile import compile_model
 from conclave.frontend.lowering import REFUSED
+from conclave.language.warnings import warnings_of
 from tests.frontend.beside_python import compare, load
 
 MADE = "{j for j in self.Node if self.a[j]}"
@@ -122,3 +123,9 @@ def test_all_mistakes_come_at_once_also_where_the_parameters_switch_them_off() -
     words = ("random.random", "3 is no value", "'high'", "no otu", "a loop over 3", "None is no value", "try")
     assert [[one in line for line in told].count(True) for one in words] == [1] * len(words), caught.value
     assert len(told) == len(words), caught.value
+
+
+def test_a_call_of_a_library_that_the_parameters_switch_off_gets_a_warning() -> None:
+    model = load("if self.n > 5:\n    self.flag = random.random() > 0")["M"]()
+    compile_model(model)
+    assert ["random.random" in one.problem for one in warnings_of(model)] == [True]

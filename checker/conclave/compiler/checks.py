@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import contextmanager
 from pathlib import Path
 from typing import Any
@@ -11,6 +11,7 @@ from weakref import WeakKeyDictionary
 from conclave.base.errors import ModelMistake
 from conclave.compiler.system import TransitionSystem
 from conclave.frontend.class_body import defined_twice, never_called
+from conclave.frontend.foreign_calls import ForeignCall
 from conclave.frontend.lowering import lower
 from conclave.frontend.names import functions_used, names_refused
 from conclave.frontend.source import expression_at, source_of
@@ -18,6 +19,7 @@ from conclave.language.crashes import Crashes
 from conclave.language.model import Action, Model
 from conclave.language.rules import when, within
 from conclave.language.source_places import is_environment, is_tool, place_of_class
+from conclave.language.warnings import ModelWarning, warn
 
 MOST_MISTAKES = 50
 """So many are shown at once."""
@@ -53,6 +55,16 @@ def mistakes_in(model: Model, functions: Iterable[Callable[..., Any]]) -> list[M
         found.extend(mistakes)
         waiting.extend(further)
     return found
+
+
+def may_run(model: Model, mistakes: Sequence[ModelMistake]) -> bool:
+    """Whether all mistakes are calls that execution refuses if it gets there; they become warnings then."""
+    if not all(isinstance(one, ForeignCall) for one in mistakes):
+        return False
+    for one in mistakes:
+        problem = f"{one.problem}, is refused with parameters that lead there"
+        warn(model, ModelWarning("foreign call", problem, one.remedy, one.position))
+    return True
 
 
 def _look_at(

@@ -18,6 +18,10 @@ _REMEDIES = {
 }
 
 
+class ForeignCall(ModelMistake):
+    """Such a call. It does no harm in a branch that the parameters switch off."""
+
+
 def foreign_call(function: Any, name: str, node: Node) -> ModelMistake:
     """A call of something that is neither the author's nor in the library. name: what the author calls it."""
     module = getattr(function, "__module__", None) or ""
@@ -26,4 +30,4 @@ def foreign_call(function: Any, name: str, node: Node) -> ModelMistake:
         remedy = "draw a parameter of the rule: @rule(i=Node, x=Uniform(Range(6)))"
     elif module == "time" or name.startswith("datetime."):
         remedy = "time passes by itself: declare a Timer, and ask whether it has run out"
-    return ModelMistake(f"a call of {name}, which is no function of the model", remedy, node.position)
+    return ForeignCall(f"a call of {name}, which is no function of the model", remedy, node.position)
