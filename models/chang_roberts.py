@@ -26,7 +26,7 @@ from __future__ import annotations
 
 from enum import Enum
 
-from conclave import UNLIMITED, Election, Map, Network, Param, Range, receive, rule, when, within
+from conclave import ANY, UNLIMITED, Election, Map, Network, Param, Range, receive, rule, when, within
 from conclave.models.identities import Identities
 from conclave.specs.proofs import ENDS as ENDS  # for the lemmas of subclasses
 from conclave.specs.proofs import ProofIn
@@ -42,7 +42,8 @@ class Status(Enum):
 
 def need_room(m: ChangRoberts, i: int) -> None:
     """Endless restarts or duplicates fill any link: then the model stops where the link from ``i`` is full."""
-    if m.restarts == UNLIMITED or m.duplicates == UNLIMITED:
+    is_never_full = m.order == ANY and m.losses == m.duplicates == UNLIMITED
+    if not is_never_full and (m.restarts == UNLIMITED or m.duplicates == UNLIMITED):
         within(m.net.count(i, (i + 1) % m.n) < m.n + max(m.restarts, 0) + max(m.duplicates, 0))
 
 

@@ -34,6 +34,7 @@ from __future__ import annotations
 from enum import Enum
 
 from conclave import (
+    ANY,
     UNLIMITED,
     Election,
     Map,
@@ -61,7 +62,8 @@ class Status(Enum):
 
 def need_room(m: ItaiRodeh, i: int) -> None:
     """Endless restarts or duplicates fill any link: then the model stops where the link from ``i`` is full."""
-    if m.restarts == UNLIMITED or m.duplicates == UNLIMITED:
+    is_never_full = m.order == ANY and m.losses == m.duplicates == UNLIMITED
+    if not is_never_full and (m.restarts == UNLIMITED or m.duplicates == UNLIMITED):
         within(m.net.count(i, (i + 1) % m.n) < m.n + max(m.restarts, 0) + max(m.duplicates, 0))
 
 
