@@ -27,6 +27,7 @@ import pytest
 
 from conclave import assert_holds, check
 from conclave.checking.engine import engines
+from conclave.checking.find_model import shipped
 from conclave.command.common import DIFFERENT, EXPECTED, MISTAKE
 from conclave.command.main import main
 from conclave.language.model import Model
@@ -178,6 +179,10 @@ def test_the_picture_is_what_is_drawn() -> None:
 
 def test_as_many_published_models_as_the_readme_says() -> None:
     assert f"{len(PUBLISHED)} models that others have published" in PAGES[0].read_text()
+
+
+def test_as_many_shipped_models_as_the_readme_says() -> None:
+    assert f"{len(shipped())} models, from Bully" in PAGES[0].read_text()
 
 
 def test_every_engine_is_in_the_table() -> None:

@@ -126,9 +126,9 @@ def test_windows_is_pointed_to_wsl(line: str, status: int) -> None:
 @pytest.mark.skipif(not (TOP / ".git").exists() or not shutil.which("git"), reason="needs a checkout and git")
 def test_the_form_with_a_url_that_the_docs_give(tmp_path: Path) -> None:
     options = ("--quiet", "--no-index", "--no-deps", "--no-build-isolation", "--no-compile", "--target", "there")
-    package = f"conclave[cluster] @ git+file://localhost{TOP}"  # pip 23 refuses addresses without a host
+    package = f"git+file://{TOP}"
     call(sys.executable, "-m", "pip", "install", *options, package, at=tmp_path)
     assert (tmp_path / "there" / "conclave" / "docs" / "README.md").exists()
     assert (tmp_path / "there" / "conclave" / "py.typed").exists()
     assert {path.name.partition("-")[0] for path in (tmp_path / "there").iterdir()} == {"conclave", "bin"}
-    assert "'conclave @ git+URL'" in (TOP / "README.md").read_text()
+    assert "pip install git+URL" in (TOP / "README.md").read_text()

@@ -9,11 +9,10 @@ import re
 import tempfile
 import time
 from pathlib import Path
-from urllib.parse import quote
 
 import pytest
 
-from conclave import check, explore
+from conclave import explore
 from conclave.checking.find_model import find_model
 from conclave.language.parameter_words import parse_parameters
 from tests.reports.browser import browser
@@ -31,8 +30,8 @@ ELECTIONS = {
 }
 """By the name of the file: what one explores in it."""
 
-PICTURED = {"bully": "uniqueness", "lease": "no late write"}
-"""The pages that play.md has a picture of, each at the end of the counterexample to this property."""
+PICTURED = {"bully": ("uniqueness", 720), "lease": ("no late write", 1080)}
+"""The pages that play.md has a picture of, each with the verdict that is clicked and the height of the window."""
 
 
 def written(name: str) -> str:
@@ -73,14 +72,12 @@ def take_pictures() -> None:
     """Write the pictures of play.md, as Chromium shows the stored pages."""
     with tempfile.TemporaryDirectory() as profile, browser(Path(profile)) as window:
         window.dark(False)
-        for name, violated in PICTURED.items():
-            model, *words = ELECTIONS[name].split()
-            parameters = parse_parameters(find_model(model), words)
-            trace = check(model, properties=[violated], **parameters).violated[violated].trace
-            steps = "/".join(quote(one.step.name, safe="") for one in trace.steps)
-            window.size(1280, 420 + 45 * len(trace))
-            window.open(f"{(DOCS / 'play' / f'{name}.html').as_uri()}#{len(trace)}/0/{steps}")
+        for name, (violated, height) in PICTURED.items():
+            window.size(1280, height)
+            window.open((DOCS / "play" / f"{name}.html").as_uri())
             time.sleep(4)  # the page searches for three seconds
+            window.driver.find_element("xpath", f"//button[contains(., '{violated}')]").click()
+            time.sleep(1)
             window.driver.save_screenshot(str(DOCS / "play" / f"{name}.png"))
 
 
