@@ -132,7 +132,7 @@ def test_none_for_what_does_not_hold(tmp_path: Path, capsys: pytest.CaptureFixtu
         (["run", "chang-roberts", "n=2", *PROVE, "proof.smt2"], "--certificate is about one property"),
         (
             ["run", "chang-roberts", "n=2", "--certificate", "proof.smt2"],
-            "--certificate does not work with --engine auto: it is for --engine bmc or",
+            "--certificate does not work with --engine auto: it is for --engine bdd or bmc or",
         ),
         (["run", "chang-roberts", "n=2", "--no-lemmas"], "it is for --engine induction"),
         (["run", "chang-roberts", "n=2", *PROVE, "no/such/place.smt2"], "name a file in a directory that exists"),

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 import time
 from collections.abc import Callable
 
@@ -10,7 +11,7 @@ import pytest
 from conclave import Map, Model, Param, Range, invariant, rule, when
 from conclave.base.deadline import Deadline, time_limit
 from conclave.base.errors import ConclaveError
-from conclave.checking import companion, state_verdicts
+from conclave.checking import companion, later_turns, state_verdicts
 from conclave.checking.companion import Found
 from conclave.checking.engine import ask
 from conclave.checking.engines import auto
@@ -55,7 +56,9 @@ class Counting(Model):
 
 @pytest.fixture
 def at_once(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Bounded search begins with the explorer, on any machine."""
+    """Bounded search begins with the explorer, on any machine, and no other engine does."""
+    monkeypatch.setattr(later_turns, "FAR", math.inf)
+    monkeypatch.setattr(later_turns, "LONG", math.inf)
     monkeypatch.setattr(companion, "HEAD_START", 0)
     monkeypatch.setattr(auto, "has_room", lambda: True)
 
