@@ -20,7 +20,9 @@ SHORT = sorted(name for name, logs in HEALTHY.items() if sum(map(len, logs.value
 SYSTEMS = sorted(set(map(system_of, HEALTHY)))
 
 
-@pytest.mark.parametrize("sample", [*some(SHORT, 20), *some(sorted(HEALTHY.keys() - SHORT), 3)])
+@pytest.mark.parametrize(
+    "sample", sorted({*some(SHORT, 20), *some(sorted(HEALTHY.keys() - SHORT), 3), "patroni-failsafe"})
+)
 def test_a_healthy_cluster_is_explained(tmp_path: Path, sample: str) -> None:
     status, found = judged(sample, HEALTHY[sample], tmp_path)
     assert status == 0, (found.breaches, found.doubts)

@@ -143,6 +143,8 @@ class Search:
 
     def stuck(self, point: Point, k: int, event: Event) -> Stuck:
         """Why an event of a node is not explained where a search has come to, and what is possible there."""
+        if event.is_glued and (after := next(self._explained(point, k, event, [], point.state), None)):
+            return self.stuck(after, k, self.logs[k][after.at[k]])
         since = self.logs[k][point.at[k] - 1].time if point.at[k] else -inf
         if self.unseen is not None:
             return Stuck(event, self.told.obstacle(point.state, event), self.told.possible(point.state, event), since)

@@ -58,6 +58,9 @@ class ToldSteps:
         bases = [base for base in type(model).__mro__ if base.__module__.startswith("conclave.language.")]
         self.environment = {name for base in bases for name in vars(base)}
         """Variables and rules that do not belong to the algorithm. A log has to name such a step."""
+        algorithm = {name for base in type(model).__mro__ if base not in bases for name in vars(base)}
+        self._to_be_named = self.environment - (algorithm - {"crash", "restart"})
+        """The same without the rules of the algorithm that only share a name with one of the environment."""
         own = [rule for rule in model.rules if rule.network is None]
         self.own = list(self.interpreter.steps(model.dump(), own))
         """All steps that take no message, possible or not."""
@@ -154,7 +157,7 @@ class ToldSteps:
     def _is_rule(self, rule: Rule, event: Event) -> bool:
         if event.step is not None:
             return event.step == rule.name
-        if rule.action is not Action.METHOD or rule.name in self.environment:
+        if rule.action is not Action.METHOD or rule.name in self._to_be_named:
             return False
         return (
             self.may_take_message(event)

@@ -278,11 +278,16 @@ def _term_at(found: Found, following: Found | None) -> int | None:
     return None
 
 
-def _others(lines: Sequence[Found]) -> Iterator[str]:
-    """The addresses of other members, as one speaks of them."""
-    return (
-        one.told.get("sender") or one.told["target"] for one in lines if one.name in ("answer", "request", "primary")
-    )
+def _others(lines: Sequence[Found], every: Sequence[Told]) -> Iterator[str]:
+    """The members that have not written some lines: those that the lines name, and those that vote otherwise."""
+    for one in lines:
+        if one.name in ("answer", "request", "primary"):
+            yield one.told.get("sender") or one.told["target"]
+    entered = {one.told["term"] for one in lines if one.name == "term"}
+    entered -= {one.told["term"] for one in lines if one.name == "request" and not one.told["dry"]}
+    for told in every:
+        if told.get("granted") and "index" not in told and not told["dry"] and told["term"] in entered:
+            yield told["sender"]
 
 
 def _voters(members: Members) -> int:
@@ -299,7 +304,7 @@ def _voters(members: Members) -> int:
 
 
 def _read(told: Members) -> Logs:
-    members = named(told, _others)
+    members = named(told, lambda lines: _others(lines, told.told))
     names = [*members.found, *members.missing]
     voters = next((int(one["voters"]) for one in members.told if "voters" in one), 0) or _voters(members) or len(names)
     made = read_each(members, lambda name: _Member(name, names, voters))

@@ -10,6 +10,7 @@ import re
 from bisect import bisect_left
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
+from itertools import pairwise
 
 from conclave.language.params import UNLIMITED
 from conclave.systems.logs.event import PERHAPS_AGAIN, RESTARTED, Fact, Line, Logs, What
@@ -53,13 +54,16 @@ OWNED = (*HOLDS, "follow", "offline", "demote", "release")
 LATE = 2.0
 """So many seconds clocks may differ, beyond what the beginnings of the logs show."""
 
+AT_ONCE = 1.0
+"""No lock changes hands within so many seconds, unless it is released."""
+
 
 class _Member(Telling):
     """Makes steps of the lines of one member."""
 
-    def __init__(self, name: str, own_id: str, rivals: Sequence[float]) -> None:
+    def __init__(self, name: str, own_id: str) -> None:
         super().__init__(name)
-        self.names, self.rivals = (name, own_id), rivals
+        self.names = name, own_id
         self.last: Line | None = None
         """Its last line that tells of the lock."""
         self.may_own = False
@@ -104,6 +108,7 @@ class _Member(Telling):
         """If its lock had expired and nobody else took it, the member resumes as far as the model can tell."""
         if self.leads:
             self.stop("hang", "go_on")
+            self.end("had lost the lock")
         self.come_back()
         self.begin(None if self.may_own else "take", message=None, given={"writes": False})
         self.win()
@@ -127,7 +132,7 @@ class _Member(Telling):
 
     def on_follow(self, told: Told) -> None:
         if self.leads and self.last is not None:
-            if (self.saw_other and not self.is_contested()) or self.found.line.time - self.last.time > SILENCE:
+            if self.saw_other or self.found.line.time - self.last.time > SILENCE:
                 self.stop("hang", "go_on")
             self.facts.append(Fact(What.ENDS, self.name, self.last, why="stopped renewing its lock"))
         if self.back is not None or told["leader"] != self.sees:
@@ -135,12 +140,6 @@ class _Member(Telling):
             self.begin("look", message=None, given={"sees": None})
             self.after(sees=told["leader"], writes=False)
         self.leads, self.may_own, self.sees = False, False, told["leader"]
-
-    def is_contested(self) -> bool:
-        """Whether another member got the lock at the same time as this one did: no shutdown is that fast."""
-        since = self.facts[-1].line.time
-        place = bisect_left(self.rivals, since - LATE)
-        return place < len(self.rivals) and self.rivals[place] < since + LATE
 
     def on_offline(self, told: Told) -> None:
         self.step_down("did not reach etcd")
@@ -200,14 +199,24 @@ def _is_overtaken(name: str, members: Members, last: Line, takes: Mapping[str, S
     return False
 
 
+def _contested(members: Members) -> str:
+    """Two members that get the lock at once: neither expiry nor a shutdown is that fast, but clocks may be wrong."""
+    lines = [(name, one) for name, own in members.found.items() for one in own if one.name in ("take", "release")]
+    for (first, a), (second, b) in pairwise(sorted(lines, key=lambda one: one[1].line.time)):
+        if first != second and a.name == b.name == "take" and a.line.time and b.line.time - a.line.time < AT_ONCE:
+            places = f"{a.line.file}:{a.line.number} and {b.line.file}:{b.line.number}"
+            return (
+                f"{first} and {second} get the lock at the same time ({places}): both lead, unless their clocks differ"
+            )
+    return ""
+
+
 def _read(members: Members) -> Logs:
     made = []
     hearsay = _told_by_others(members)
     takes = {name: [one.line.time for one in own if one.name == "take"] for name, own in members.found.items()}
     for name in (*members.found, *members.missing):
-        member = _Member(
-            name, members.ids[name], sorted(time for other in takes if other != name for time in takes[other])
-        )
+        member = _Member(name, members.ids[name])
         member.read([*hearsay.get(name, ()), *members.found.get(name, ())])
         if member.last is not None and member.may_own and member.back is None:
             since = member.facts[-1].line.time
@@ -220,7 +229,12 @@ def _read(members: Members) -> Logs:
                 member.stop("crash", "restart")
         made.append(member)
     parameters = {"hangs": UNLIMITED, "outages": UNLIMITED, "hand_overs": UNLIMITED}
-    return replace(logs_of(made, (), parameters, evidence(members)), missing=members.missing, needs_order=True)
+    return replace(
+        logs_of(made, (), parameters, evidence(members)),
+        missing=members.missing,
+        needs_order=True,
+        hint=_contested(members),
+    )
 
 
 def _looks(line: Line) -> bool:
