@@ -6,6 +6,8 @@ from collections.abc import Callable, Iterator, Sequence
 from functools import cached_property, partial
 from typing import Any
 
+import z3
+
 from conclave.base.errors import ModelMistake
 from conclave.every_n.certificate import certificate, verify
 from conclave.every_n.invariants.goals import goal_of, held_now, lemmas_of
@@ -19,7 +21,7 @@ from conclave.every_n.invariants.worlds import Tables
 from conclave.every_n.translation.evidence import Claim
 from conclave.every_n.translation.majorities import told_of_most
 from conclave.every_n.translation.remembering import remembering
-from conclave.every_n.translation.signature import outermost_quantifiers
+from conclave.every_n.translation.signature import within
 from conclave.every_n.translation.steps import rules_of
 from conclave.every_n.validation.formula_code import speaks_of_unknowns
 from conclave.every_n.validation.validator import Validator
@@ -65,9 +67,11 @@ class Prover:
         if any(leaf.is_length for leaf in self._rules.leaves.values()):
             problem = f"{type(self._model).__name__} has queues: no lemmas are guessed for that"
             raise ModelMistake(problem, f"say why {function.__name__} holds, in methods marked with @lemma")
-        if any(told_of_most(one) is None for one in outermost_quantifiers(goal.formula)):
+        if any(told_of_most(one) is None for one in within(goal.formula, is_deep=False) if z3.is_quantifier(one)):
             problem = f"{function.__name__} demands that something exists: no lemmas are guessed for that"
             raise ModelMistake(problem, "say why it does, in methods marked with @lemma", position_of(function))
+        if any(kind.element for leaf in self._rules.leaves.values() for kind in (*leaf.keys, leaf.value)):
+            return proved(self._rules, [goal])  # no lemmas are guessed about sets in records or messages
         for guesses in self._guesses(goal):
             found = prove(self._rules, goal, guesses, max(FEW, self._most))
             if not isinstance(found, Gap):

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 import z3
 
-from conclave import Bool, Counter, Model, Network, Param, Range, Var, invariant, receive, rule, when
+from conclave import Anything, Bool, Counter, Map, Model, Network, Param, Range, Var, invariant, receive, rule, when
 from conclave.base.errors import ModelMistake
 from conclave.checking.engine import ask
 from conclave.every_n.prover import Prover
@@ -84,16 +84,29 @@ def test_a_mistake_that_shows_with_eight_nodes_is_found(monkeypatch: pytest.Monk
         validated(late_claims.Continue())
 
 
-def test_what_the_solver_has_not_checked_is_named() -> None:
-    class Counts(late_claims.Claim):
-        @rule
-        def go(self) -> None:
-            count = 0
-            for _ in self.Node:
-                count += 1
-            self.bad = count == 0
+class Counts(late_claims.Claim):
+    on = Map(late_claims.Claim.Node, Bool, initial=Anything)
 
-    assert validated(Counts()).endswith("compared in sampled states only: step go (n = 1, 2, 3)")
+    @rule
+    def go(self) -> None:
+        count = 0
+        for j in self.Node:
+            if self.on[j]:
+                count += 1
+        if count > 7:
+            self.bad = True
+
+
+def test_a_name_that_a_loop_carries_is_followed_round_by_round() -> None:
+    assert validated(Counts()).endswith("in all states of n = 1, 2, 3, 4, 6, 9")
+
+
+def test_what_the_solver_has_not_checked_is_named(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(refinement, "AT_ONCE", 0)
+    monkeypatch.setattr(refinement, "IN_PARTS", 0)
+    assert "compared in sampled states only: step go (n = " in validated(
+        guarded_by("2 * sum(self.on[j] for j in self.Node) > self.n")
+    )
 
 
 def test_a_step_on_which_a_proof_counts_has_to_be_there() -> None:

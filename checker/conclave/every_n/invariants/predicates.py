@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
-from itertools import combinations, permutations, product
+from itertools import chain, combinations, count, permutations, product
 
 import z3
 
@@ -36,7 +36,7 @@ def has_passed(start: Term, one: Term, target: Term) -> Term:
 
 def subjects(rules: Rules) -> list[Subject]:
     """Two nodes with all that is said of them; then, for each variable with other keys, its keys and one more node."""
-    vocabulary, letters = rules.vocabulary, iter("abcdefghijklm")
+    vocabulary, letters = rules.vocabulary, _letters("abcdefghijklm")
     node = vocabulary.kind_of_nodes
     x, y = vocabulary.variable("x", node), vocabulary.variable("y", node)
     most = [one for leaf in rules.leaves.values() if leaf.is_set for one in _majorities(vocabulary, leaf, [[x]] * 2, x)]
@@ -67,7 +67,7 @@ def _in_terms(rules: Rules, x: Term, y: Term) -> Iterator[Subject]:
     others = {
         kind: None for leaf in rules.leaves.values() for kind in leaf.keys if kind.low is not None and kind is not node
     }
-    letters = iter("tuvw")
+    letters = _letters("tuvw")
     named = {kind: vocabulary.variable(next(letters), kind) for kind in others if _is_large(kind)}
     values = {kind: [named.get(kind, kind.low)] for kind in others} | {node: [x, y]}
     found: list[Term] = []
@@ -90,6 +90,11 @@ def _in_terms(rules: Rules, x: Term, y: Term) -> Iterator[Subject]:
             held = [x, *(named[kind] for kind in history.leaf.keys[1:-1])]
             variables = [(x, node), (y, node), (z, node), *((named[kind], kind) for kind in history.leaf.keys[1:-1])]
             yield Subject(variables, [history.leaf(*held, y), history.leaf(*held, z), y == z])
+
+
+def _letters(first: str) -> Iterator[str]:
+    """Names for variables, without end."""
+    return chain(first, (f"{first[0]}{k}" for k in count(2)))
 
 
 def _is_large(kind: Kind) -> bool:

@@ -23,6 +23,7 @@ from conclave.every_n.validation.validator import Validator
 from conclave.language.formula import Formula
 from conclave.language.lemmas import lemmas_for
 from conclave.language.model import Model
+from conclave.language.params import Setting
 from conclave.language.properties import LeftOut, Property, TemporalProperty
 from conclave.language.source_places import position_of
 from conclave.liveness.resolve import resolved
@@ -132,7 +133,8 @@ class Termination:
 def claim_for_every_n(model: Model, one: TemporalProperty) -> Formula:
     """The formula of a property, made without the number of nodes; ``ModelMistake`` where it depends on that."""
     parameters, known = model.parameters, model._resolved
-    model.__dict__["parameters"] = {name: value for name, value in parameters.items() if name != "n"}
+    of_nodes = {"n", *(name for name, one in model.declared_parameters.items() if isinstance(one, Setting))}
+    model.__dict__["parameters"] = {name: value for name, value in parameters.items() if name not in of_nodes}
     model.__dict__["_resolved"] = {}  # what was made of n, such as the nodes
     try:
         made = one.formula(model)

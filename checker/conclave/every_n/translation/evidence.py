@@ -61,11 +61,21 @@ class Chosen:
 
 
 @dataclass(frozen=True, eq=False)
+class Recurrence:
+    """An open value is a term that may speak of the same value in earlier rounds of a loop."""
+
+    value: Term
+
+
+Meaning = Exactly | Summed | Chosen | Recurrence
+
+
+@dataclass(frozen=True, eq=False)
 class Witness:
     """What an open value is in Python. parameters: the variables of the loops that it depends on."""
 
     parameters: Sequence[Term]
-    meaning: Exactly | Summed | Chosen
+    meaning: Meaning
 
 
 @dataclass(frozen=True, eq=False)

@@ -11,13 +11,14 @@ import z3
 
 from conclave.base.errors import ModelMistake
 from conclave.every_n.translation.changes import Access, Round, Write, mentions, rounds_are_apart, value_after
+from conclave.every_n.translation.evidence import Recurrence
 from conclave.every_n.translation.frames import Exit, Turn, gathered, unknown, unless
 from conclave.every_n.translation.machine import Machine
-from conclave.every_n.translation.operators import choose, is_plain, is_sequence, term
+from conclave.every_n.translation.operators import is_plain, is_sequence, term
 from conclave.every_n.translation.places import Elements, Untranslatable
-from conclave.every_n.translation.records import Fields
+from conclave.every_n.translation.records import Fields, parts_of
 from conclave.every_n.translation.ring import distance
-from conclave.every_n.translation.signature import Kind, Leaf, N, Term, is_term, known, within
+from conclave.every_n.translation.signature import TRUE, Kind, Leaf, N, Term, is_term, known, within
 from conclave.every_n.translation.statements import store
 from conclave.frontend import core
 from conclave.smt.solvers import check
@@ -79,14 +80,20 @@ def _in_rounds(run: Execution, node: core.For, kind: Kind, over: Elements) -> li
     rounds, changed = _Rounds(this, value, over.is_in_order, start), sorted(core.assigned(replace(node, otherwise=())))
     states, accesses, run.accesses = dict(run.writes), run.accesses, []
     run.rounds = (*run.rounds, this)
-    frame.names = outside | _carried(run, node, changed, outside)
+    before = _carried(run, node, changed, outside)
+    frame.names = outside | before
     run.branch(node)
     breaks = _turn(run, node, value)
     run.rounds, run.path = run.rounds[:-1], path
     after = _carried(run, node, changed, outside)
-    for names in (frame.names, *(names for _, names in breaks)):
-        for name in (one for one in changed if not isinstance(after[one], ModelMistake)):
-            _check_type(run, after[name], names[name])
+    ended = gathered(run, [*breaks, (TRUE, frame.names)], node) or {}
+    for name in (one for one in changed if not isinstance(after[one], ModelMistake)):
+        values = zip(*(_parts(after[name], names[name]) for names in (outside, before, ended, after)), strict=True)
+        for first, at_start, at_end, in_the_end in values:
+            if value is variable and kind.low is not None and kind.optional is None:
+                turn = z3.If(inside, at_end, at_start)
+                run.witness(at_start, Recurrence(z3.If(variable <= kind.low, first, _at(turn, variable, variable - 1))))
+                run.witness(in_the_end, Recurrence(_at(turn, variable, kind.high - 1 if last is None else last)))
     frame.names = outside | after
     by_leaf = sorted(run.accesses, key=lambda one: one.leaf.name)
     for leaf, own in groupby(by_leaf, key=lambda one: one.leaf):
@@ -154,10 +161,15 @@ def _carried(run: Machine, node: core.For, names: Sequence[str], outside: dict[s
     return found
 
 
-def _check_type(run: Machine, carried: Any, value: Any) -> None:
+def _parts(carried: Any, value: Any) -> tuple[Term, ...]:
+    """A value of a name that a loop carries, which has to keep its type."""
     if isinstance(value, ModelMistake):
         raise value
-    choose(run, z3.FreshBool(), carried, value)
+    if isinstance(carried, Fields):
+        return parts_of(carried.kind, value)
+    if term(value).sort() != carried.sort():
+        raise Untranslatable(what="a choice between values of different types")
+    return (term(value),)
 
 
 # What rounds write.

@@ -11,7 +11,7 @@ import z3
 
 from conclave.base.errors import Position
 from conclave.every_n.translation.changes import Access, Keys, Round, Write, value_after
-from conclave.every_n.translation.evidence import Branch, Chosen, Exactly, Summed, Witness
+from conclave.every_n.translation.evidence import Branch, Chosen, Meaning, Witness
 from conclave.every_n.translation.places import Untranslatable
 from conclave.every_n.translation.records import AnyKind
 from conclave.every_n.translation.signature import (
@@ -84,7 +84,7 @@ class Machine:
             return z3.Const(name, sort)
         return z3.Function(name, *(variable.sort() for variable in variables), sort)(*variables)
 
-    def witness(self, value: Term, meaning: Exactly | Summed | Chosen) -> Term:
+    def witness(self, value: Term, meaning: Meaning) -> Term:
         """Note what an open value is in Python."""
         self.vocabulary.witnesses[value.decl().name()] = Witness(value.children(), meaning)
         return value

@@ -10,7 +10,7 @@ from typing import Any
 import z3
 
 from conclave.every_n.invariants.worlds import place_of
-from conclave.every_n.translation.evidence import Chosen, Exactly, Summed
+from conclave.every_n.translation.evidence import Chosen, Exactly, Meaning, Recurrence, Summed
 from conclave.every_n.translation.majorities import told_of_most
 from conclave.every_n.translation.signature import Kind, Term, is_any
 from conclave.every_n.translation.vocabulary import Vocabulary
@@ -30,8 +30,8 @@ class Form(Enum):
     MOST = auto()
     SUMMED = auto()  # arguments: the condition and the weight
     CHOSEN = auto()
-    OPEN = auto()  # the names of the parameters of its witness, and the witness; without one, its name and its sort
-    UNWITNESSED = auto()
+    OPEN = auto()  # the names of the parameters of its witness, and a list that holds the witness
+    UNWITNESSED = auto()  # its name and its sort
 
 
 @dataclass(frozen=True, eq=False)
@@ -64,7 +64,7 @@ class FormulaGraph:
         self._functions = {name: (Form.LEAF, leaf) for name, leaf in leaves.items()}
         self._functions |= {one.copies.name(): (Form.COPIES, one) for one in leaves.values() if one.is_network}
         self._known: dict[tuple[int, tuple[Name, ...]], tuple[Term, Node]] = {}
-        self._witnesses: dict[str, Node | None] = {}
+        self._witnesses: dict[str, list[Node]] = {}
 
     def node(self, term: Term, bound: tuple[Name, ...] = ()) -> Node:
         """bound: the variables of the quantifiers around the term, the outermost first."""
@@ -114,17 +114,18 @@ class FormulaGraph:
 
     def _open(self, name: str, sort: Any, arguments: Sequence[Node]) -> Node:
         witness = self._vocabulary.witnesses.get(name)
-        if witness is not None and name not in self._witnesses:
-            self._witnesses[name] = None  # one that depends on itself is none
-            self._witnesses[name] = self._meaning(witness.meaning)
-        found = self._witnesses.get(name)
-        if witness is None or found is None:
+        if witness is None:
             return _made(Form.UNWITNESSED, arguments, (name, sort), is_exact=False)
-        return _made(Form.OPEN, arguments, ([str(one) for one in witness.parameters], found), found.is_exact)
+        if name not in self._witnesses:
+            self._witnesses[name] = []  # a recurrence comes by here again
+            self._witnesses[name].append(self._meaning(witness.meaning))
+        found = self._witnesses[name]
+        is_exact = all(one.is_exact for one in found)
+        return _made(Form.OPEN, arguments, ([str(one) for one in witness.parameters], found), is_exact)
 
-    def _meaning(self, meaning: Exactly | Summed | Chosen) -> Node:
+    def _meaning(self, meaning: Meaning) -> Node:
         match meaning:
-            case Exactly(value):
+            case Exactly(value) | Recurrence(value):
                 return self.node(value)
             case Summed(variables, condition, weight):
                 names = [self.node(one).data for one in variables]

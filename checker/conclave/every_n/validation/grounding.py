@@ -9,7 +9,7 @@ from itertools import combinations, product
 import z3
 
 from conclave.base.deadline import keep_going
-from conclave.compiler.expr import Expr, Terms
+from conclave.compiler.expr import Expr, Terms, TooLarge
 from conclave.every_n.translation.signature import NOBODY, N
 from conclave.every_n.validation.abstraction import Parts, State, Value, Values
 from conclave.every_n.validation.findings import NoAnswer
@@ -53,7 +53,10 @@ class Grounding:
     def of(self, node: Node, bound: Bound | None = None) -> Value:
         """The value of a term. Raises ``NoAnswer`` if it has too many cases."""
         self._left = MOST_CASES
-        return self._value(node, bound or {})
+        try:
+            return self._value(node, bound or {})
+        except (RecursionError, TooLarge):
+            raise NoAnswer from None
 
     def _value(self, node: Node, bound: Bound) -> Value:
         if node.form is Form.NAME and node.free[0] in bound:
@@ -110,7 +113,7 @@ class Grounding:
             case Form.COPIES:
                 return self._state.copies(node.data, arguments)
             case Form.OPEN:
-                return self._value(node.data[1], dict(zip(node.data[0], arguments, strict=True)))
+                return self._value(node.data[1][0], dict(zip(node.data[0], arguments, strict=True)))
             case Form.UNWITNESSED:
                 return self._some(Name(node.data[0], node.data[1], None, ()))
             case z3.Z3_OP_EQ:

@@ -13,7 +13,7 @@ import z3
 
 from conclave import language
 from conclave.every_n.translation.evidence import ROOM, Branch, Exactly, Summed
-from conclave.every_n.translation.signature import COPIES, N, Term, is_any, outermost_quantifiers, within
+from conclave.every_n.translation.signature import COPIES, N, Term, is_any, within
 from conclave.every_n.translation.steps import Rules
 from conclave.every_n.validation.compiled_instance import Size
 from conclave.language.domains import Domain
@@ -136,7 +136,8 @@ class BranchSizes:
 
     def _without_quantifiers(self, formula: Term) -> Term:
         """A weaker formula, which also says what is known of its open values."""
-        plain = z3.substitute(formula, *((one, z3.FreshBool()) for one in outermost_quantifiers(formula)))
+        quantifiers = filter(z3.is_quantifier, within(formula, is_deep=False))
+        plain = z3.substitute(formula, *((one, z3.FreshBool()) for one in quantifiers))
         facts = [fact for one in within(plain) for fact in self._known_of(one)]
         return z3.And(plain, *facts)
 

@@ -24,8 +24,8 @@ from conclave.every_n.validation.sizes import BranchSizes, first_sizes
 from conclave.language.model import Model
 from conclave.runs.real_numbers import that_counts_on
 
-TRIES = 3
-"""So many further instances are tried for a branch."""
+TRIES = (0, 6, 9)
+"""Further instances are tried for a branch: with so many nodes at least, since Z3 may ask for too few."""
 
 WITHIN_LIMITS = 20
 """With more nodes, the compiler may refuse a model for its size alone."""
@@ -82,10 +82,10 @@ class Validator:
                 if branch.site in self._entered or self._branch_sizes.is_dead(branch, checked, assumed):
                     break
                 wanted = self._branch_sizes.smallest(branch, tried)
-                if wanted is None or tries == TRIES:
+                if wanted is None or tries == len(TRIES):
                     needs = "" if first is None else f" that needs n={first.nodes} or more"
                     raise Unchecked(f"no instance that could be checked enters a branch{needs}", branch.position)
-                validate(wanted)
+                validate(replace(wanted, nodes=max(wanted.nodes, TRIES[tries])))
         return _in_words(checked)
 
     def _instance(self, size: Size) -> Refinement | None:
