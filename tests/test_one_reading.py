@@ -24,6 +24,8 @@ from conclave.every_n.validation.refinement import Refinement
 from conclave.language.model import InitialKind, InitialValues
 from conclave.language.warnings import warnings_of
 from conclave.runs.interpreter import Interpreter
+from tests.frontend import beside_python
+from tests.frontend.programs import program as everyday_program
 from tests.generation.node_programs import NodeProgram, as_state, in_python, node_program
 from tests.random_cases import cases
 from tests.readings import differences
@@ -87,3 +89,14 @@ def test_all_readings_agree() -> None:
     total = sum(map(compare, range(FIRST, FIRST + PROGRAMS)), Counter[str]())
     assert total["steps"] > 2 * PROGRAMS, total
     assert total["validated"] > PROGRAMS // 2, total
+
+
+@pytest.mark.parametrize("seed", range(FIRST, FIRST + PROGRAMS // 4))
+def test_back_ends_agree_on_the_python_that_formulas_lack(seed: int) -> None:
+    """tests/frontend/test_programs.py compares the same programs in CPython and the interpreter."""
+    scope, chance = beside_python.load(source := everyday_program(seed)), random.Random(seed)
+    states = [beside_python._as_state(beside_python._any_state(scope, chance)) for _ in range(STATES)]
+    with suppress(ModelMistake):  # a few depend on the order of a set
+        assert not list(differences(compile_model(scope["M"](), []), states)), source
+    with pytest.raises(ModelMistake, match="cannot be translated for every n"):
+        rules_of(scope["M"]())
