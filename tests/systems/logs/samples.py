@@ -17,7 +17,7 @@ from conclave.systems.logs.files import Files
 from tests.systems.logs.explained_files import MODELS
 
 Lines = dict[str, list[str]]
-GROUPS = {"sentinel-two-primaries": "queue"}
+GROUPS = {"sentinel-two-primaries": "queue", "sentinel-two-primaries-at-once": "queue"}
 
 
 @cache

@@ -21,7 +21,15 @@ SYSTEMS = sorted(set(map(system_of, HEALTHY)))
 
 
 @pytest.mark.parametrize(
-    "sample", sorted({*some(SHORT, 20), *some(sorted(HEALTHY.keys() - SHORT), 3), "patroni-failsafe"})
+    "sample",
+    sorted(
+        {
+            *some(SHORT, 20),
+            *some(sorted(HEALTHY.keys() - SHORT), 3),
+            "patroni-failsafe",
+            "sentinel-two-primaries-at-once",
+        }
+    ),
 )
 def test_a_healthy_cluster_is_explained(tmp_path: Path, sample: str) -> None:
     status, found = judged(sample, HEALTHY[sample], tmp_path)

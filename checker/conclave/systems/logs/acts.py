@@ -33,7 +33,7 @@ class Does(Enum):
     FOLLOW = "names `other` as the leader"
     HOLD = "holds the lock at the time of the line; if `is_whole`, it has since its last such line"
     DROP = "may have lost the lock"
-    DISSENT = "has not seen the primary down, which `other` wants to replace"
+    DISSENT = "never sees the primary down that `other` replaces"
 
 
 @dataclass(frozen=True, slots=True)

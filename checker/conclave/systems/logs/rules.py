@@ -246,7 +246,7 @@ class _Rules:
             if lines and len(self.evidence.voters) - len(lines) < one.needed:
                 words = (
                     f"{node} begins a failover, for which {one.needed} members must see the primary down; "
-                    f"{listed(lines)} saw it up all the time since they began to watch it"
+                    f"{listed(lines)} never saw it down before it was replaced"
                 )
                 yield Breach("a failover without a quorum", words, (*lines.values(), one.line))
 

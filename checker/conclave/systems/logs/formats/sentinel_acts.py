@@ -25,6 +25,14 @@ def evidence(members: Members) -> Evidence:
     return Evidence(acts, unsure, always, tuple(found) if is_known and not members.missing else (), term="epoch")
 
 
+def _next(lines: Sequence[Found], names: Sequence[str]) -> list[str]:
+    """For each line, which of some kinds of lines comes next; nothing if none does."""
+    found = [""]
+    for one in reversed(lines[1:]):
+        found.append(one.name if one.name in names else found[-1])
+    return found[::-1]
+
+
 def _acts(name: str, lines: Sequence[Found], counts: bool, stands: bool) -> Iterator[Act]:
     """counts, stands: whether the logs have such lines, which a level or a filter may leave out."""
     idle: Line | None = None
@@ -35,7 +43,8 @@ def _acts(name: str, lines: Sequence[Found], counts: bool, stands: bool) -> Iter
     """Where it knows other sentinels to be: one that is replaced keeps its address."""
     up_since: Line | None = None
     before = ""
-    for one in lines:
+    views, ends = _next(lines, ("down", "up", "odown", "switch", "start")), _next(lines, ("promote", "stand", "start"))
+    for one, view, end in zip(lines, views, ends, strict=True):
         line, told = one.line, one.told
         quorum = int(told.get("quorum") or quorum)
         places |= {told["place"]} if told.get("place") else set()
@@ -57,7 +66,7 @@ def _acts(name: str, lines: Sequence[Found], counts: bool, stands: bool) -> Iter
                 yield Act(Does.TERM, line, epoch)
             case "stand":
                 stood, is_manual = (epoch if before == "epoch" else None), told["is_manual"] is not False
-                needed = 0 if is_manual else quorum
+                needed = quorum if end == "promote" and not is_manual else 0
                 yield Act(Does.STAND, line, stood, is_whole=counts and not is_manual, needed=needed)
             case "vote" if told.get("is_shared"):
                 yield Act(Does.VOTE, line, int(told["epoch"]))
@@ -65,7 +74,7 @@ def _acts(name: str, lines: Sequence[Found], counts: bool, stands: bool) -> Iter
                 term = int(told["epoch"])
                 yield Act(Does.TERM, line, term)
                 yield Act(Does.VOTE, line, term, told["leader"])
-                if up_since is not None and told["leader"] != name:
+                if up_since is not None and told["leader"] != name and view == "switch":
                     yield Act(Does.DISSENT, up_since, term, told["leader"])
             case "answer" if told["leader"] == name:
                 yield Act(Does.COUNT, line, None if told.get("is_shared") else int(told["epoch"]), told["sender"])
