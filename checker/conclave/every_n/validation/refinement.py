@@ -29,7 +29,7 @@ from conclave.language.model import State as PlainState
 from conclave.language.source_places import position_of
 
 AT_ONCE = 500_000
-IN_PARTS = 6_000_000
+IN_PARTS = 4_000_000
 """What Z3 may do for a rule: for all its steps in one question, and then for a question about each node or link."""
 
 FOR_STATES = 6_000_000
@@ -91,8 +91,8 @@ class Refinement:
                 differences.append(_Difference(twice, f"{leaf.title} does not tell nodes apart", place))
         self._exclude(terms.true, differences, lambda _: "in an initial state")
 
-    def check_rule(self, rule: Rule) -> None:
-        """That the formulas have all steps of a rule."""
+    def check_rule(self, rule: Rule, is_hard: bool = False) -> None:
+        """That the formulas have all steps of a rule. is_hard: one short question is all that is tried."""
         system = self.instance.system
         made = [one for one in system.instances if system.rules[one.rule].name == rule.name]
         if not made:
@@ -104,6 +104,8 @@ class Refinement:
         try:
             self._check_steps(rule, step, made, Budget(AT_ONCE), is_part=False)
         except NoAnswer:  # it is easier for one node, or one link, at a time
+            if is_hard:
+                raise
             budget = Budget(IN_PARTS)
             for _, some in groupby(made, key=lambda one: one.arguments[: 1 if rule.network is None else 2]):
                 self._check_steps(rule, step, list(some), budget, is_part=True)

@@ -93,7 +93,9 @@ class Validator:
         if size not in self._instances:
             found = self._compiled(size)
             if found is not None:
-                checks = [(f"step {one.name}", partial(found.check_rule, one)) for one in found.instance.model.rules]
+                hard = {name for one, names in self._unanswered.items() if one < size for name in names}
+                rules = {f"step {one.name}": one for one in found.instance.model.rules}
+                checks = [(name, partial(found.check_rule, one, name in hard)) for name, one in rules.items()]
                 self._unanswered[size] = _without_answer([("the initial states", found.check_beginning), *checks])
             self._instances[size] = found
         return self._instances[size]
