@@ -119,3 +119,18 @@ def test_a_deadline_waits_for_what_is_being_deleted(monkeypatch: pytest.MonkeyPa
         while True:
             pass
     assert dropped == []
+
+
+def test_no_deadline_outlives_work_that_was_interrupted_on_the_border_of_a_block() -> None:
+    from conclave.base.deadline import within
+
+    with time_limit(Deadline()), within(Deadline(0.0)):
+        never_left = within(Deadline(0.0))
+        never_left.__enter__()
+    keep_going()
+    never_left.gen.close()  # as the garbage collector does, at any later time
+    keep_going()
+    with time_limit(Deadline()):
+        never_left = within(Deadline(0.0))
+        never_left.__enter__()
+    keep_going()

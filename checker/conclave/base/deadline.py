@@ -92,11 +92,14 @@ def keep_going() -> None:
 @contextmanager
 def within(deadline: Deadline) -> Iterator[None]:
     """As long as this lasts, ``keep_going`` asks this deadline, too; Ctrl-C does what it did."""
-    token = _deadlines.set((*_deadlines.get(), deadline))
+    outer = _deadlines.get()
     try:
+        _deadlines.set((*outer, deadline))
         yield
     finally:
-        _deadlines.reset(token)
+        # After an interrupt, the garbage collector may come here much later: that must bring back no deadline.
+        if any(one is deadline for one in _deadlines.get()[len(outer) :]):
+            _deadlines.set(_deadlines.get()[: len(outer)])
 
 
 @contextmanager
@@ -169,17 +172,19 @@ def time_limit(deadline: Deadline) -> Iterator[None]:
 
     Limits may be nested.
     """
-    if deadline.left is None:
-        yield
-        return
-    is_main = threading.current_thread() is threading.main_thread()
+    outer, is_main = _deadlines.get(), threading.current_thread() is threading.main_thread()
     try:
+        if deadline.left is None:
+            yield
+            return
         with _signalled(deadline.left + GRACE) if is_main else within(_Alarm(deadline.left + GRACE)):
             yield
     except KeyboardInterrupt:
-        if deadline.left:
+        if deadline.left != 0:
             raise
         raise GaveUp(f"out of time after {deadline.elapsed:.0f} s") from None
+    finally:
+        _deadlines.set(_deadlines.get()[: len(outer)])  # an interrupt may have kept the work from removing its own
 
 
 @contextmanager
@@ -195,11 +200,19 @@ def _signalled(seconds: float) -> Iterator[None]:
         signal.signal(signal.SIGALRM, before)
 
 
+_BORDERS = {type(within(Deadline())).__enter__.__code__, type(within(Deadline())).__exit__.__code__}
+
+
 def _time_is_up(number: int, frame: FrameType | None) -> None:
-    """Interrupt the work, but let Python finish deleting an object first: it would drop the exception and print it."""
+    """Interrupt the work, but not where that does harm.
+
+    While an object is deleted, Python would drop the exception and print it. While a context is entered or left, what
+    it holds would stay held.
+    """
     inside = frame
     while inside is not None:
-        if inside.f_code.co_name == "__del__":
+        code = inside.f_code
+        if code.co_name == "__del__" or code in _BORDERS:
             return  # the alarm comes again
         inside = inside.f_back
     _as_interrupt(number, frame)
