@@ -17,6 +17,9 @@ class M(Crashes):
     budget = Map(Crashes.Node, Range(3), initial={budget})
     net = Network(Crashes.Node, carries=Range(3), {network})
 
+    def wake(self, i):
+        self.say(i, 0, False)
+
     def say(self, i, message, is_free):
         if is_free:
             if not any(m == message for m in self.net.between(i, 1 - i)):

@@ -11,8 +11,7 @@ from dataclasses import dataclass
 from random import Random
 from typing import Any, cast
 
-from conclave.compiler.evaluate_expr import _value as value_of
-from conclave.compiler.evaluate_expr import evaluate
+from conclave.compiler.evaluate_expr import evaluate, value_of
 from conclave.compiler.expr import Expr, Kind, Op, Terms, TooLarge, descend
 from conclave.compiler.system import Cell, Instance, Predicate, TransitionSystem
 from conclave.language.types import FifoLeaf, ScalarLeaf

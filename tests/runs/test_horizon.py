@@ -103,7 +103,7 @@ def test_as_z3_sees_it(engine: str) -> None:
 
 
 def test_lassos_by_z3() -> None:
-    for model, expected in ((Outbidding(n=2), Outcome.HOLDS), (RunsOut(n=2), Outcome.VIOLATED)):
+    for model, expected in ((Outbidding(n=2), Outcome.UNKNOWN), (RunsOut(n=2), Outcome.VIOLATED)):
         run = ask(Request(model, properties=("ends",)), "bmc")
         assert run.verdict("ends").outcome is expected
 

@@ -87,7 +87,8 @@ def test_all_that_an_instance_says_is_compared() -> None:
     compared = {"rule", "guard", "checks", "fault", "updates", "sends", "raises"}
     names = {"label", "arguments", "message_code"}
     told_to_pages = {"sent", "lowered"}  # by which a page plays the model, and nothing is proved
-    assert {field.name for field in fields(Instance)} == compared | names | told_to_pages
+    part_of_updates = {"unlowered"}  # the same step, before its counters are lowered
+    assert {field.name for field in fields(Instance)} == compared | names | told_to_pages | part_of_updates
     rest = {
         "model",
         "rules",
