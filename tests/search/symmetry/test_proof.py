@@ -91,6 +91,7 @@ def test_all_that_an_instance_says_is_compared() -> None:
     assert {field.name for field in fields(Instance)} == compared | names | told_to_pages | part_of_updates
     rest = {
         "model",
+        "lowering",
         "rules",
         "blocks",
         "rule_start",
