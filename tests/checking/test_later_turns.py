@@ -60,7 +60,7 @@ def test_the_search_ends_when_diagrams_have_decided_all() -> None:
     run = ask(request(["in range", "ends"]), "auto")
     for name in ("in range", "ends"):
         assert (run.verdict(name).outcome, run.verdict(name).engine) == (Outcome.HOLDS, "bdd")
-    assert run.verdict("no model error").reason == auto.ENDED
+    assert run.holds
     assert any("decided by bdd" in note and "no capacity, confirmed by Z3" in note for note in run.notes)
 
 

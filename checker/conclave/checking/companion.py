@@ -55,8 +55,8 @@ class Found:
 class Companion:
     """Asks an engine what another one is being asked. ``hear`` is told of each answer, in a thread.
 
-    memory: bytes that its process may take. is_eager: it begins at once, and never gives way. doing: what it has last
-    said that it is at, if it counts no states. left_out: the properties that it has not asked, once it has ended.
+    memory: bytes that its process may take. is_eager: it begins at once, and never gives way. doing, left_out: as in its
+    last ``Progress``.
     """
 
     def __init__(
@@ -93,10 +93,8 @@ class Companion:
                     said = pickle.load(process.stdout)
                     if isinstance(said, Found):
                         self._hear(said)
-                    elif isinstance(said, str):
-                        self.doing = said
                     else:
-                        self.left_out = said
+                        self.doing, self.left_out = said.doing, said.left_out
 
     @property
     def has_ended(self) -> bool:
@@ -191,7 +189,7 @@ def work() -> None:
     CadicalSolver.may_move = False
     has_same_text = bool(place.texts) or asked.kind.__module__.startswith("conclave.")
 
-    def say(what: Found | str | frozenset[str]) -> None:
+    def say(what: Found | Progress) -> None:
         pickle.dump(what, answers)
         answers.flush()
 
@@ -202,13 +200,11 @@ def work() -> None:
 
     def watch(progress: Progress) -> None:
         if progress.doing:
-            say(progress.doing)
+            say(progress)
 
     model = asked.kind(**asked.parameters)
     request = Request(model, asked.name, asked.properties, asked.memory, Deadline(asked.seconds), options=asked.options)
-    run = ask(replace(request, tell=tell, watcher=watch, finds_sizes=False), asked.engine)
-    if run.left_out:
-        say(frozenset(run.left_out))
+    ask(replace(request, tell=tell, watcher=watch, finds_sizes=False), asked.engine)
 
 
 def _give_way_later() -> None:

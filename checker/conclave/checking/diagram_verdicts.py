@@ -56,6 +56,7 @@ class DiagramRun:
         self._judge = Judge(DIAGRAMS, scope_in_words(request.model))
         self._verdicts: dict[str, Verdict] = {}
         self._notes: list[str] = []
+        self._left_out = frozenset[str]()
         self._doing, self._told_at = "", 0.0
 
     def answer(self) -> Run:
@@ -67,6 +68,7 @@ class DiagramRun:
         except GaveUp as problem:
             return not_compiled(request, DIAGRAMS, problem)
         left_out = {**request.chosen.left_out, **left_out_of(request.chosen.states, subjects[-1].system)}
+        self._left_out = frozenset(left_out)
         names = [name for name, one in self._asked.items() if name not in left_out and getattr(one, "is_plain", True)]
         prover = Prover(subjects, names, request.memory, lambda sets, n: self._tell(WITH_SETS if sets else EXACTLY, n))
         try:
@@ -121,7 +123,8 @@ class DiagramRun:
             self._doing, self._told_at = doing, request.deadline.elapsed
             seconds = self._told_at
             memory = nodes * BYTES_PER_NODE
-            request.watcher(Progress(request.title, 0, 0, 0, 0, memory, request.memory, 0, seconds, doing=doing))
+            progress = Progress(request.title, 0, 0, 0, 0, memory, request.memory, 0, seconds, doing=doing)
+            request.watcher(replace(progress, left_out=self._left_out))
 
     def _refuted(self, found: Refuted) -> list[Verdict]:
         trace = replay(self._request.model, found.initial, found.steps)

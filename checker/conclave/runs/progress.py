@@ -30,6 +30,8 @@ class Progress:
     violated: tuple[str, ...] = ()
     doing: str = ""
     """What an engine is at that counts no states."""
+    left_out: frozenset[str] = frozenset()
+    """The properties that it has found not to be asked of this configuration."""
 
 
 Watcher = Callable[[Progress], None]

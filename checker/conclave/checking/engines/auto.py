@@ -187,14 +187,18 @@ class SideBySide:
             if NO_MODEL_ERROR.name in decided and deep[NO_MODEL_ERROR.name].trace is not None
             else self._why_ended
         )
-        verdicts = (
+        verdicts = [
             deep[one.property]
             if one.property in decided
             else replace(one, reason=why)
             if not one.is_final and is_ended
             else one
             for one in run.verdicts
-        )
+        ]
+        asked = [one for one in verdicts if one.property != NO_MODEL_ERROR.name]
+        is_proved = all(one.outcome is Outcome.HOLDS for one in asked) and any(one.engine == DIAGRAMS for one in asked)
+        if is_proved and not self._request.chosen.errors:  # that nobody has asked about errors is no failure
+            verdicts = [one for one in verdicts if one.outcome is not Outcome.UNKNOWN]
         by_whom: dict[str, list[str]] = {}
         for name in decided:
             by_whom.setdefault(_decided_by(run, deep[name]), []).append(name)
