@@ -55,8 +55,8 @@ class Found:
 class Companion:
     """Asks an engine what another one is being asked. ``hear`` is told of each answer, in a thread.
 
-    memory: bytes that its process may take. is_eager: it begins at once, and never gives way. doing, left_out: as in its
-    last ``Progress``.
+    memory: bytes that its process may take. is_eager: it begins at once, and never gives way. doing, left_out: as in
+    its last ``Progress``.
     """
 
     def __init__(
