@@ -26,6 +26,7 @@ from conclave.base.parent import end_with_parent
 from conclave.checking.engine import ask
 from conclave.checking.find_model import loaded_from, models_in_file
 from conclave.language.model import Model
+from conclave.language.sizes import resized
 from conclave.runs.progress import Progress
 from conclave.runs.request import Request
 from conclave.runs.verdict import Outcome, Verdict
@@ -114,8 +115,10 @@ class Companion:
         """The verdict, its run replayed here; None if the process has loaded another text than this one."""
         from conclave.checking.suites.worker_results import from_bytes
 
+        # Engines differ in whose counters they forget, which a model notes: the explorer's must not change.
+        model = self._request.model
         try:
-            return cast(Verdict, from_bytes(found.data, lambda: self._request.model))
+            return cast(Verdict, from_bytes(found.data, lambda: resized(model, {}) if model.counting else model))
         except (ConclaveError, LookupError, TypeError, ValueError):
             return None
 
