@@ -22,8 +22,12 @@ from conclave.language.steps import Step
 
 BYTES_PER_NODE = 40
 """Of OxiDD: a node, and its share of the tables."""
-HEAD_START = 30_000_000
-"""Work, in nodes visited, that sets do alone: a few seconds. To look for a full link gets half as much."""
+HEAD_START = 1_000_000_000
+"""Work, in nodes visited, that sets do alone: about a minute. One step of the exact encoding may take as long."""
+POSTPONED = 300_000_000
+"""Work that sets may do before lossy sets, which prove less, go on."""
+GLANCE, GLANCE_NODES = 15_000_000, 1 << 22
+"""The work and the nodes for the exact encoding, if it is only to tell whether a link can be full."""
 EXACT_SHARE = 4
 """Beside sets, the exact encoding gets one part in so many of their work."""
 FIRST_LOOK = 20_000
@@ -124,7 +128,7 @@ class Prover:
         """What an attempt may still decide."""
         names = [name for name in self.open if name not in turn.ruled_out]
         if names == [NO_MODEL_ERROR.name] and self.why.get(names[0]) == FULL_LINK:
-            return [] if turn.has_sets or turn.work > HEAD_START // 2 else names
+            return [] if turn.has_sets or turn.work > GLANCE else names
         return names
 
     def _due(self, turn: _Turn) -> int:
@@ -133,7 +137,7 @@ class Prover:
             return turn.waits + turn.work * EXACT_SHARE
         sets = (one for one in self._turns if one.subject is turn.subject and not one.is_lossy)
         proves_less = turn.is_lossy and any(len(self._wanted(one)) > len(self._wanted(turn)) for one in sets)
-        return turn.work + (10 * HEAD_START if proves_less else 0)
+        return turn.work + (POSTPONED if proves_less else 0)
 
     def _rule_out(self, turn: _Turn, names: Sequence[str], why: str) -> None:
         turn.ruled_out.update(names)
@@ -148,7 +152,9 @@ class Prover:
             self._tell(has_sets, sum(manager.approx_num_inner_nodes() for manager in managers))
 
         if turn.attempt is None or turn.search is None:
-            turn.attempt = Attempt(Encoding(turn.subject.system, turn.has_sets), turn.is_lossy, self._nodes, tell)
+            is_glance = all(self.why.get(name) == FULL_LINK for name in self._wanted(turn))
+            nodes = min(self._nodes, GLANCE_NODES) if is_glance else self._nodes
+            turn.attempt = Attempt(Encoding(turn.subject.system, turn.has_sets), turn.is_lossy, nodes, tell)
             turn.search = turn.attempt.search.search()
         is_complete = next(turn.search, True)
         due = self._due(turn)
