@@ -88,7 +88,7 @@ def look_up(table: Table, key: int, place: int) -> int:
 
 def has_tables(model: object) -> bool:
     """Whether a model, or a class of models, looks its steps up in live tables."""
-    return bool(getattr(model, "__conclave_tables__", False))
+    return bool(getattr(model if isinstance(model, type) else type(model), "__conclave_tables__", False))
 
 
 @dataclass(frozen=True)

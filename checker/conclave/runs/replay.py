@@ -80,8 +80,8 @@ def trace_step(model: Model, rule: Rule, number: int, before: State, outcome: St
     if rule.network is not None:
         target, source, content = (argument.value for argument in outcome.step.arguments[:3])
         received = Message(rule.network, source, target, content)
-    tell = getattr(model, "__conclave_output__", None)
-    output = () if tell is None else tell(rule, outcome.step, before, number)
+    tell = getattr(type(model), "__conclave_output__", None)  # the model itself would look for a name that is near
+    output = () if tell is None else tell(model, rule, outcome.step, before, number)
     return TraceStep(
         number, outcome.step, rule, before, outcome.state, received, outcome.sent, changes, actor, outcome.fault, output
     )
