@@ -9,7 +9,6 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
-from functools import cached_property
 from itertools import cycle
 from random import Random
 
@@ -27,7 +26,6 @@ from conclave.liveness.obligations import obligations
 from conclave.liveness.run_graph import RunGraph
 from conclave.liveness.step_names import step_names
 from conclave.liveness.valuation import Valuation
-from conclave.runs.more_room import MoreRoom
 from conclave.runs.replay import replay
 from conclave.runs.verdict import Outcome, Verdict
 
@@ -79,7 +77,7 @@ class _Examination:
         every, tried, roomy = self._suspects.by_room()
         if not every.any():
             return None
-        left = (every if self._room.is_wider else tried).copy()
+        left = (every if self._runs.more_room.is_wider else tried).copy()
         depth, found, weak = self._suspects.depth, None, 0
         for k in range(SUSPECTS):
             ranked = (left & tried & roomy, left & tried, left & roomy, left) if found is None else (left,)
@@ -99,13 +97,9 @@ class _Examination:
                 left &= tried & (depth < depth[state])
         return found
 
-    @cached_property
-    def _room(self) -> MoreRoom:
-        return MoreRoom(self._runs.exploration.model)
-
     def _cleared(self, state: int) -> BoolArray | None:
         """The states from which a goal is reached with more room, this one included; None if no run shows that."""
-        room, ends = self._room, self._suspects.ends_from(state)
+        room, ends = self._runs.more_room, self._suspects.ends_from(state)
         own = [one for one in room.model.rules if one.kind is not RuleKind.FAULT]
         due = [one for one in own if one.fairness is not Fairness.NONE]
         for steps, rules in zip(WALKS, cycle((due, own, own, room.model.rules) if self._takes_all else (due,))):
@@ -121,7 +115,7 @@ class _Examination:
             return False
 
     def _goals_met(self, step: Step, state: State) -> Iterator[bool]:
-        room = self._room
+        room = self._runs.more_room
         for goal in self._goals:
             if isinstance(goal, StepAtom):
                 yield any(name.matches(step.rule, step.arguments) for name in step_names(room.model, goal.name))

@@ -35,10 +35,15 @@ class Observer:
         self.kinds: list[Kind] = []
         self._rules = {rule.name: rule for rule in model.rules}
         self._groups: dict[Hashable, int] = {}
+        self._enabled: dict[State, tuple[Step, ...]] = vars(model).setdefault("__enabled__", {})
+        """Shared by all observers of the model: the counterexamples of its properties pass the same states."""
 
-    def enabled(self, state: State) -> list[Step]:
+    def enabled(self, state: State) -> tuple[Step, ...]:
         """Every step that is possible in a state, be it beyond the horizon."""
-        return self.interpreter.possible(state)
+        found = self._enabled.get(state)
+        if found is None:
+            found = self._enabled[state] = tuple(self.interpreter.possible(state))
+        return found
 
     def group(self, step: Step) -> int:
         """The number of the instance that a step belongs to, as far as fairness goes; -1 where nothing is owed."""

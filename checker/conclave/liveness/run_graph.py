@@ -7,7 +7,7 @@ from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from functools import cached_property
 from itertools import combinations
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 import numpy as np
 from numpy.typing import NDArray
@@ -34,6 +34,9 @@ from conclave.liveness.way_out import StepsBeyond, WayOut, steps_beyond
 from conclave.runs.horizon import HORIZONS
 from conclave.runs.progress import Progress, Watcher
 from conclave.search.exploration import Exploration
+
+if TYPE_CHECKING:
+    from conclave.runs.more_room import MoreRoom
 
 BITS = 62
 """Predicates that are evaluated at once."""
@@ -81,6 +84,13 @@ class RunGraph:
     def fairness(self) -> Fairness:
         """What is owed to the steps."""
         return self.labels.fairness()
+
+    @cached_property
+    def more_room(self) -> MoreRoom:
+        """The model with wider bounds, in which runs go on behind the horizon."""
+        from conclave.runs.more_room import MoreRoom
+
+        return MoreRoom(self.exploration.model)
 
     @cached_property
     def raising(self) -> dict[CounterType, BoolArray]:

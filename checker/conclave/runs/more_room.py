@@ -37,6 +37,8 @@ class MoreRoom:
         self.model = that_counts_on(wide) if model.counting else wide
         self.interpreter = Interpreter(self.model)
         self._fresh = next(self.model.initial_states())
+        self._successors: dict[State, dict[tuple[str, tuple[Plain, ...]], State | None]] = {}
+        """By state and step, where it leads; the walks for different goals often begin alike."""
 
     def state(self, narrow: State) -> State:
         """A state of the model itself as one of this."""
@@ -54,14 +56,25 @@ class MoreRoom:
             keep_going()
             waiting = list(self.interpreter.steps(state, rules))
             random.shuffle(waiting)
-            outcomes = (self.interpreter.perform(state, step) for step in waiting)
-            taken = next((one for one in outcomes if one is not None and one.state not in (None, state)), None)
-            if taken is None or taken.state is None:
+            taken = self._first_change(state, waiting)
+            if taken is None:
                 return False
-            state = taken.state
-            if is_goal(taken.step, state):
+            step, state = taken
+            if is_goal(step, state):
                 return True
         return False
+
+    def _first_change(self, state: State, steps: Sequence[Step]) -> tuple[Step, State] | None:
+        """The first of some steps that leads to another state, and that state."""
+        known = self._successors.setdefault(state, {})
+        for step in steps:
+            key = step.rule, tuple([argument.value for argument in step.arguments])
+            if key not in known:
+                outcome = self.interpreter.perform(state, step)
+                known[key] = None if outcome is None or outcome.state == state else outcome.state
+            if (after := known[key]) is not None:
+                return step, after
+        return None
 
 
 def _parameters_of_bounds(model: Model) -> Iterator[set[str]]:

@@ -12,6 +12,9 @@ from conclave.runs.interpreter import Interpreter
 from conclave.runs.replay import ReplayError, trace_step
 from conclave.runs.trace import Change, Trace, TraceStep
 
+_REAL = "__with_real_numbers__"
+"""Where a model keeps the one that all its runs are told in."""
+
 
 def with_real_numbers(trace: Trace) -> Trace:
     """The same run with growing terms and the like, made once more by the model's own Python.
@@ -21,7 +24,7 @@ def with_real_numbers(trace: Trace) -> Trace:
     model = trace.model
     if not model.counting:
         return trace
-    real = that_counts_on(model)
+    real = vars(model).get(_REAL) or vars(model).setdefault(_REAL, that_counts_on(model))
     interpreter, rules = Interpreter(real), {rule.name: rule for rule in real.rules}
     state, made = trace.initial, list[TraceStep]()
     for step in trace:
