@@ -3,45 +3,44 @@
 from __future__ import annotations
 
 import threading
-from collections.abc import Iterator
-from contextlib import contextmanager
 
 from conclave.base.errors import Beyond, ModelFault
 from conclave.language.source_places import here
 
 
-class Passed(threading.local):
-    """The step that a thread executes: whether somebody notes what it passes, and what comes first."""
-
-    is_noted = False
-    is_beyond = False
-    fault: ModelFault | None = None
+class _Thread(threading.local):
+    step: Passed | None = None
+    """What the step that it executes has passed, if somebody notes that."""
 
 
-_step = Passed()
+_thread = _Thread()
 
 
 def go_beyond() -> None:
     """Note that the step passes a bound; raises ``Beyond`` where nobody notes that."""
-    if not _step.is_noted:
+    if _thread.step is None:
         raise Beyond
-    _step.is_beyond = True
+    _thread.step.is_beyond = True
 
 
 def leave_range(fault: ModelFault) -> None:
     """Note that a number leaves the range of its variable; raises the fault where nobody notes that."""
-    if not _step.is_noted:
+    step = _thread.step
+    if step is None:
         raise fault
-    if _step.fault is None and not _step.is_beyond:
-        _step.fault = fault.at(here())
+    if step.fault is None and not step.is_beyond:
+        step.fault = fault.at(here())
 
 
-@contextmanager
-def noting() -> Iterator[Passed]:
-    """While the block runs, a step is executed that goes on behind what it passes."""
-    before = _step.is_noted, _step.is_beyond, _step.fault
-    _step.is_noted, _step.is_beyond, _step.fault = True, False, None
-    try:
-        yield _step
-    finally:
-        _step.is_noted, _step.is_beyond, _step.fault = before
+class Passed:
+    """While the block runs, a step is executed that goes on behind what it passes; this is what comes first."""
+
+    is_beyond = False
+    fault: ModelFault | None = None
+
+    def __enter__(self) -> Passed:
+        self._around, _thread.step = _thread.step, self
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        _thread.step = self._around

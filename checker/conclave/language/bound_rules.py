@@ -115,7 +115,8 @@ def bound_rules(
     ``names`` are the methods that are rules, ``resolve`` makes a declared type concrete. Raises ``ModelMistake`` where
     a rule and its decorator do not fit.
     """
-    found = [_method_rule(cls, name, networks, resolve, model) for name in names]
+    nodes = _nodes(cls)
+    found = [_method_rule(cls, name, networks, resolve, model, nodes) for name in names]
     for rule in found:
         if rule.network is not None and rule.receivers is None:
             others = [other.receivers or () for other in found if other.network == rule.network]
@@ -144,7 +145,12 @@ def rule_of_time(tick: Callable[..., Any], taken: tuple[str, ...]) -> Rule:
 
 
 def _method_rule(
-    cls: type, name: str, networks: Mapping[str, Links], resolve: Callable[[Domain[Any]], Type], model: Any
+    cls: type,
+    name: str,
+    networks: Mapping[str, Links],
+    resolve: Callable[[Domain[Any]], Type],
+    model: Any,
+    nodes: list[Domain[Any]],
 ) -> Rule:
     found = mark_of(cls, name)
     assert found is not None
@@ -204,7 +210,7 @@ def _method_rule(
             + (", or choose for one key at a time, in a rule of its own" if has_map else ""),
             place,
         )
-    actor = 0 if mark.kind is RuleKind.RECEIVE else _actor(cls, name, mark, parameters, resolve, place)
+    actor = 0 if mark.kind is RuleKind.RECEIVE else _actor(cls, name, mark, parameters, resolve, place, nodes)
     may_never_come = network is not None and networks[network].forgets_nothing
     fairness, per = _fairness(cls, mark, function, actor)
     if may_never_come and mark.fairness is Fairness.STRONG:
@@ -237,7 +243,7 @@ def _method_rule(
         may_never_come,
         mark.timing,
         mark.may_hang,
-        _first_node(cls, mark, [p.name for p in parameters]),
+        _first_node(nodes, mark, [p.name for p in parameters]),
         per=per,
     )
 
@@ -280,14 +286,15 @@ def _actor(
     parameters: list[RuleParameter],
     resolve: Callable[[Domain[Any]], Type],
     place: Position,
+    nodes: list[Domain[Any]],
 ) -> int | None:
     """Which parameter is the node whose step it is. Raises ``ModelMistake`` where that matters and cannot be told."""
     names = [parameter.name for parameter in parameters]
     if mark.by is not FIRST_NODE:
         return None if mark.by is None else names.index(str(mark.by))
-    found = _first_node(cls, mark, names)
+    found = _first_node(nodes, mark, names)
     if mark.kind is RuleKind.RULE and hasattr(cls, "is_alive"):
-        kinds = [_kind(resolve(node)) for node in _nodes(cls)]
+        kinds = [_kind(resolve(node)) for node in nodes]
         for parameter in parameters[:found]:
             if (not kinds or _kind(parameter.type) in kinds) and not (parameter.drawn and found is not None):
                 declared = ", ".join(f"{p}=..." for p in names)
@@ -300,9 +307,8 @@ def _actor(
     return found
 
 
-def _first_node(cls: type, mark: RuleMark, names: list[str]) -> int | None:
+def _first_node(nodes: list[Domain[Any]], mark: RuleMark, names: list[str]) -> int | None:
     """Which parameter is the first that ranges over those who may take a step."""
-    nodes = _nodes(cls)
     return next((k for k, p in enumerate(names) if any(is_same(mark.parameters[p], node) for node in nodes)), None)
 
 

@@ -58,14 +58,15 @@ def mark_of(cls: type, name: str) -> tuple[str, Any] | None:
 
     Raises ``ModelMistake`` where something that is asked or taken in a base would silently be so no longer.
     """
-    found = [vars(base)[name] for base in cls.__mro__ if name in vars(base) and not is_withdrawn(cls, base, name)]
+    found = [base.__dict__[name] for base in cls.__mro__ if name in base.__dict__ and not is_withdrawn(cls, base, name)]
     for k, value in enumerate(found):
         _refuse_wrapped(value, name)
         kind = _marked(value)
         if kind is not None:
             return kind, getattr(value, kind)
         if not isinstance(value, FunctionType):
-            _refuse_hiding(found[:k], value, found[k + 1 :], name)
+            if hidden := found[k + 1 :]:
+                _refuse_hiding(found[:k], value, hidden, name)
             return None
     return None
 
@@ -98,12 +99,13 @@ def what_it_is(value: object) -> str:
 
 
 def _marked(value: object) -> str | None:
-    return next((kind for kind in _WORDS if isinstance(value, FunctionType) and hasattr(value, kind)), None)
+    notes = vars(value) if isinstance(value, FunctionType) else None
+    return next((kind for kind in _WORDS if kind in notes), None) if notes else None
 
 
 def _refuse_wrapped(value: object, name: str) -> None:
     """A marked method inside of a property, a static method or a class method would never be looked at."""
-    if not isinstance(value, property | staticmethod | classmethod):
+    if not isinstance(value, (property, staticmethod, classmethod)):
         return
     inside: Any = value.fget if isinstance(value, property) else value.__func__
     kind = _marked(inside)

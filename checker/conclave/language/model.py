@@ -5,6 +5,7 @@ from __future__ import annotations
 import difflib
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from contextlib import contextmanager
+from functools import cache, partial
 from types import FunctionType
 from typing import TYPE_CHECKING, Any, ClassVar
 
@@ -104,6 +105,7 @@ class Model:
         parties: dict[str, Parties] = {}
         marked: dict[str, dict[str, None]] = {kind: {} for kind in KINDS}
         tables: tuple[dict[str, Any], ...] = (parameters, variables, parties, *marked.values())
+        mark_by_name = cache(partial(mark_of, cls))
         for base in reversed(cls.__mro__):
             if base in (object, Model):
                 continue
@@ -122,7 +124,7 @@ class Model:
                         in_place_of(value, cls),
                         _place_of(value),
                     )
-                mark = mark_of(cls, name)
+                mark = mark_by_name(name)
                 if name.startswith("__"):
                     if mark is not None:
                         raise ModelMistake(
@@ -297,7 +299,12 @@ class Model:
 
     def load(self, state: State) -> None:
         """Make ``state`` the current one."""
-        self.__dict__["_state"] = dict(zip(self.variables, state, strict=True))
+        own = self.__dict__
+        last, values = own.get("__loaded__", (None, None))
+        if state is not last:  # most often all steps of one state are tried
+            values = dict(zip(own["variables"], state, strict=True))
+            own["__loaded__"] = state if type(state) is tuple else None, values
+        own["_state"] = values.copy()
 
     @contextmanager
     def in_no_state(self) -> Iterator[None]:
@@ -320,8 +327,12 @@ class Model:
 
     def read_domain(self, declaration: Domain[Any], name: str | None) -> Any:
         """What ``self.name`` is for a declared type or variable."""
-        if name is not None and name in self.variables:
-            return self._read_variable(name)
+        own = self.__dict__
+        if name is not None and name in own["variables"]:
+            of, state = own["variables"][name], own["_state"]
+            if isinstance(of, types.ScalarType):
+                return state[name]
+            return self._read_variable(name) if name in own["networks"] else lift(of, state[name], Slot(state, name))
         resolved = self._resolve(declaration)
         if isinstance(declaration, OneParty):
             return resolved.first

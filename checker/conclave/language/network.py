@@ -6,6 +6,7 @@ import re
 from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
 from enum import Enum
+from functools import cached_property
 from itertools import permutations
 from types import FunctionType
 from typing import TYPE_CHECKING, Any, Generic, TypeVar
@@ -96,7 +97,7 @@ class Links:
         """
         return self.order is ANY and self.losses == self.duplicates == UNLIMITED and not counters_in(self.carries)
 
-    @property
+    @cached_property
     def link(self) -> types.Type:
         """What is on its way from one node to another."""
         if self.forgets_nothing:
@@ -105,7 +106,7 @@ class Links:
             return types.FifoType(self.carries, self.capacity, self.bound)
         return types.BagType(self.carries, self.capacity, self.bound)
 
-    @property
+    @cached_property
     def type(self) -> types.MapType:
         """A link for each pair of nodes, by source, then target."""
         return types.MapType(self.node, types.MapType(self.node, self.link))

@@ -504,6 +504,11 @@ class MapType(Type):
         return tuple(self.domain.values())
 
     @cached_property
+    def places(self) -> dict[int, int]:
+        """Where the keys that are numbers stand among ``keys``."""
+        return {key: k for k, key in enumerate(self.keys) if type(key) is int}
+
+    @cached_property
     def size(self) -> int:
         return int(self.of.size ** len(self.keys))
 

@@ -219,6 +219,9 @@ class CollectionView(View):
 
     __slots__ = ()
 
+    def __init__(self, of: Type, plain: Plain, slot: Slot | None) -> None:
+        self._type, self._held, self._slot = of, plain, slot
+
     @property
     def plain(self) -> Plain:
         """The value that it shows."""
@@ -365,7 +368,9 @@ class MapView(CollectionView):
         return int(domain.index(key))
 
     def __getitem__(self, key: Any) -> Any:
-        return self._part(self._place(key), self._type.of)
+        of = self._type
+        k = of.places.get(key) if type(key) is int else None
+        return self._part(self._place(key) if k is None else k, of.of)
 
     def __setitem__(self, key: Any, value: Any) -> None:
         self._put(self._place(key), self._type.of, value)

@@ -12,7 +12,7 @@ from types import FunctionType
 from typing import Any
 
 from conclave.base.errors import Beyond, Disabled, ModelFault, ModelMistake
-from conclave.language.beyond import noting
+from conclave.language.beyond import Passed
 from conclave.language.counters import lowest_form
 from conclave.language.model import Action, Model, Rule, State
 from conclave.language.network import Order
@@ -52,8 +52,8 @@ class Interpreter:
         self.model = model
         self._code = instrumentation(type(model))
         self._rules = {rule.name: rule for rule in model.rules}
-        self._arguments: dict[str, list[list[Argument]]] = {}
-        """By rule, what may be given for each of its parameters."""
+        self._choices: dict[str, list[Step]] = {}
+        """By rule, a step for each choice of its own parameters."""
 
     def initial_states(self) -> Iterator[State]:
         """Every initial state, in order."""
@@ -65,18 +65,17 @@ class Interpreter:
         Rules come as declared; then receiver, sender, parameters and message ascend, in this order.
         """
         for rule in self.model.rules if rules is None else rules:
-            ranges = self._arguments.get(rule.name)
-            if ranges is None:
+            choices = self._choices.get(rule.name)
+            if choices is None:
                 ranges = [[Argument(p.name, p.type, v) for v in p.values()] for p in rule.parameters]
-                self._arguments[rule.name] = ranges
+                choices = self._choices[rule.name] = [Step(rule.name, chosen) for chosen in product(*ranges)]
             if rule.network is None:
-                for chosen in product(*ranges):
-                    yield Step(rule.name, chosen)
+                yield from choices
                 continue
             for ends, messages in self._arriving(rule, state):
-                for chosen in product(*ranges):
+                for chosen in choices:
                     for message in messages:
-                        yield Step(rule.name, (*ends, message, *chosen))
+                        yield Step(rule.name, (*ends, message, *chosen.arguments))
 
     def outcomes(self, state: State) -> list[StepOutcome]:
         """The outcome of every step that is enabled in ``state``, in the order of ``steps``."""
@@ -132,10 +131,12 @@ class Interpreter:
         """The first thing that is wrong with a step, and what it ends in."""
         self.model.load(state)
         self.model._sent.clear()
-        end = None
-        with noting() as passed, code.applied():
+        end: Exception | None = None
+        with Passed() as passed, code.applied():
             try:
                 self._execute(self._rules[step.rule], step)
+            except Disabled as obstacle:  # as most are: with its frames, each would be left to the garbage collector
+                end = obstacle.with_traceback(None)
             except Exception as obstacle:
                 end = obstacle
             return passed.fault or (Beyond() if passed.is_beyond else end), end
@@ -168,16 +169,15 @@ class Interpreter:
         """For each link that holds something: its ends, and the messages that may arrive next."""
         assert rule.network is not None
         links = self.model.networks[rule.network]
-        values = dict(zip(self.model.variables, state, strict=True))[rule.network]
+        values = state[list(self.model.variables).index(rule.network)]
         target_name, source_name, message_name = rule.message_names
-        for t, target in enumerate(links.node):
+        nodes = links.type.keys
+        for t, target in enumerate(nodes):
             if rule.receivers is not None and target not in rule.receivers:
                 continue
-            for s, source in enumerate(links.node):
-                queue = values[s][t]
-                fifo = links.order is Order.FIFO
-                arriving = queue[:1] if fifo else sorted(set(queue), key=links.carries.pack)
-                if arriving:
+            for s, source in enumerate(nodes):
+                if queue := values[s][t]:
+                    arriving = queue[:1] if links.order is Order.FIFO else sorted(set(queue), key=links.carries.pack)
                     ends = (Argument(target_name, links.node, target), Argument(source_name, links.node, source))
                     yield ends, [Argument(message_name, links.carries, message) for message in arriving]
 
