@@ -68,4 +68,4 @@ def test_the_random_expressions_have_every_operator() -> None:
         for root in case.roots:
             if not undefined(root, case.state):
                 seen.update(dict.fromkeys(expr.op for expr in descend([root])))
-    assert set(seen) == set(Op) - {Op.ENTRY}  # see test_tables.py
+    assert set(seen) == {op for op in vars(Op).values() if isinstance(op, Op)} - {Op.ENTRY}  # see test_tables.py

@@ -9,26 +9,22 @@ from __future__ import annotations
 
 import builtins
 from collections.abc import Callable, Container, Iterable, Sequence
-from enum import Enum
 from typing import Any
 
+from conclave.base.quick_enum import QuickEnum
 from conclave.language.tables import BITS, NOT_ASKED, Column
 
 
-class Kind(Enum):
+class Kind(QuickEnum):
     """What an expression stands for."""
-
-    __hash__ = object.__hash__  # members are singletons; Enum would hash their names, in Python
 
     BOOL = "bool"
     INT = "int"
     FIFO = "fifo"
 
 
-class Op(Enum):
+class Op(QuickEnum):
     """The operators. ``data`` is what an expression holds beside its arguments."""
-
-    __hash__ = object.__hash__
 
     CONST = "const"  # data: the number (0 or 1 for a truth value)
     CELL = "cell"  # data: number of the cell; the value of a scalar cell before the step

@@ -1,0 +1,29 @@
+"""Enumerations for inner loops: Python 3.11 takes four times as long to read a member of an ``Enum``."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+if TYPE_CHECKING:
+    from enum import Enum as QuickEnum
+else:
+
+    class QuickEnum:
+        """Each name in capitals in the body of a subclass becomes its only instance with that ``value``."""
+
+        def __init__(self, name, value):
+            self.name, self.value = name, value
+
+        def __init_subclass__(cls):
+            for name, value in list(vars(cls).items()):
+                if name.isupper():
+                    setattr(cls, name, cls(name, value))
+
+        def __reduce__(self):
+            return getattr, (type(self), self.name)
+
+        def __repr__(self):
+            return f"{type(self).__name__}.{self.name}"
+
+
+__all__ = ["QuickEnum"]
