@@ -119,9 +119,10 @@ def _of_static(run: Evaluator, base: Static, name: str, node: Node) -> Any:
 def _of_self(run: Evaluator, base: SelfReference, name: str, node: Node) -> Any:
     """An attribute of the model, or, for ``super()``, of one of the classes after ``base.after``."""
     known, key = run.context.cells.members, (name, base.after)
-    if key not in known:
-        known[key] = _member(run, base, name, node)
-    return _computed(run, known[key], node)
+    found = known.get(key)
+    if found is None:
+        found = known[key] = _member(run, base, name, node)
+    return _computed(run, found, node) if type(found) is Property else found
 
 
 @dataclass(frozen=True)

@@ -44,7 +44,7 @@ _OF_NETWORKS = {"send": ("source", "target", "message"), "disconnect": ("node", 
 
 def apply(run: Evaluator, callee: Any, arguments: Sequence[Any], named: dict[str, Any], node: Node) -> Any:
     """See ``Evaluator.apply``."""
-    if any(isinstance(one, Stream) for one in arguments) and _consumes(callee):
+    if Stream in map(type, arguments) and _consumes(callee):
         arguments = [listed(run, one, node) if isinstance(one, Stream) else one for one in arguments]
     if isinstance(callee, Method):
         return _of_method(run, callee, arguments, named, node)

@@ -204,8 +204,12 @@ def convert(terms: Terms, value: Any, of: Type, check: Check | None = None) -> V
     ``Conversion`` where the value never is of that type.
     """
 
-    if isinstance(value, Value) and (value.type is of or value.type == of):
-        return value
+    if isinstance(value, Value):
+        if value.type is of or value.type == of:
+            return value
+        leaf = value.leaves[0] if type(value.type) is type(of) is types.IntType else None
+        if leaf is not None and isinstance(of, types.IntType) and of.least <= leaf.low and leaf.high <= of.most:
+            return Value(of, value.leaves)
 
     def demand(holds: Expr, problem: str) -> None:
         if holds is terms.true:

@@ -22,8 +22,10 @@ from conclave.compiler.symbolic_values import (
     NOTHING,
     Box,
     Display,
+    Place,
     Static,
     Stream,
+    Value,
     describe,
     integer,
     is_dict,
@@ -119,7 +121,12 @@ def counted(run: Evaluator, collection: Any, node: Builtin) -> Display:
 
 def map_entry(run: Evaluator, base: Any, key: Any, node: Node) -> Any:
     """The element of a map."""
-    domain = base.type.domain
+    of: types.MapType = base.type
+    domain = of.domain
+    if type(base) is Place and type(key) is Value and type(key.type) is types.IntType and key.leaves[0].is_const:
+        k = of.places.get(key.leaves[0].data) if type(domain) is types.IntType else None
+        if k is not None:  # as most are
+            return parts.known_element(run, base, k)
 
     def demand(holds: Expr, problem: str) -> None:
         run.check(holds, f"{problem}, the domain of the map", node)

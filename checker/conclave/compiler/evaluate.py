@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
-from contextlib import suppress
 from typing import Any
 
 from conclave.compiler import comparison, dicts, local_names, operators, sets, subscripts
@@ -170,24 +169,27 @@ def _lambda(run: Evaluator, node: core.Lambda, frame: Frame) -> Closure:
     return Closure(node.function, frame, {name: run.keep(value, frame) for name, value in node.defaults})
 
 
-def _record_type(run: Evaluator, callee: core.Expression, frame: Frame) -> Static | None:
+def _record_type(run: Evaluator, callee: core.Outer, frame: Frame) -> Static | None:
     """The type in this model, if a name of the module stands for a ``Record``."""
-    with suppress(KeyError):
-        if isinstance(callee, core.Outer) and type(found := frame.function.outer(callee.name)) is Record:
-            return Static(run.model._resolve(found))
-    return None
+    try:
+        found = frame.function.outer(callee.name)
+    except KeyError:
+        return None
+    return Static(run.model._resolve(found)) if type(found) is Record else None
 
 
 def _call(run: Evaluator, node: core.Call, frame: Frame) -> Any:
-    callee = _record_type(run, node.callee, frame) or run.evaluate(node.callee, frame)
+    callee: Any = _record_type(run, node.callee, frame) if type(node.callee) is core.Outer else None
+    callee = callee or run.evaluate(node.callee, frame)
     if isinstance(callee, Method) and isinstance(callee.receiver, Place) and callee.receiver.optional:
         arguments: Sequence[Any] = [run.quiet(one, "an argument that", frame) for one in node.arguments]
-    elif any(type(one) is core.Spread for one in node.arguments):
+    elif core.Spread in map(type, node.arguments):
         given = _items(run, node.arguments, "tuple", frame)
         arguments = all_there(run, given, node)
     else:
         arguments = [run.keep(one, frame) for one in node.arguments]
-    return run.apply(callee, arguments, {name: run.keep(value, frame) for name, value in node.keywords}, node)
+    named = {name: run.keep(value, frame) for name, value in node.keywords} if node.keywords else {}
+    return run.apply(callee, arguments, named, node)
 
 
 def _builtin(run: Evaluator, node: core.Builtin, frame: Frame) -> Any:

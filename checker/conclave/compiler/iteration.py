@@ -193,7 +193,11 @@ def _of_static(run: Evaluator, container: Static, node: Node) -> Display:
         raise run.refuse(f"a loop over all of {inside}, which is unbounded", "loop over nodes", node)
     demand_few(run, inside.size if isinstance(inside, types.Type) else len(inside), node)
     if isinstance(inside, types.Type):
-        return Display(tuple(run.held(single(terms, inside, plain), node) for plain in inside.values()), "list")
+        known = run.context.cells.listings if type(inside) in (types.IntType, types.EnumType) else {}
+        if (found := known.get(inside)) is None:
+            values = (run.held(single(terms, inside, plain), node) for plain in inside.values())
+            found = known[inside] = Display(tuple(values), "list")
+        return found
     return Display(tuple(from_plain(terms, k) for k in inside), "list")
 
 

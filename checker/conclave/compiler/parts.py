@@ -35,19 +35,30 @@ def _part(run: Evaluator, base: Any, part: Callable[[Any], Any], node: Node) -> 
     return part(base)
 
 
+def known_element(run: Evaluator, base: Place, k: int) -> Place:
+    """As ``entry``, for a part of the state and a place that is known."""
+    known, key = run.context.cells.elements, (base[1:], k)
+    found = known.get(key)
+    if found is None:
+        of = base.type
+        assert isinstance(of, types.MapType)
+        text = f"{base.text}[{of.domain.show(of.keys[k])}]"
+        found = known[key] = base.part(of.of, k * len(of.of.leaves), text)
+    return found
+
+
 def element(run: Evaluator, base: Place | Value, k: Expr) -> Place | Value:
     """As ``entry``, for what is no alias."""
     of = base.type
     assert isinstance(of, types.MapType)
+    if k.is_const and isinstance(base, Place):
+        return known_element(run, base, k.data)
     width, count = len(of.of.leaves), len(of.keys)
     if isinstance(base, Value):
         parts = [base.leaves[j * width : (j + 1) * width] for j in range(count)]
         return Value(of.of, tuple(run.terms.pick(k, [part[j] for part in parts]) for j in range(width)))
-    text = f"{base.text}[{of.domain.show(of.keys[k.data]) if k.is_const else '...'}]"
-    if k.is_const:
-        return base.part(of.of, k.data * width, text)
     rows = tuple(row[j * width : (j + 1) * width] for row in base.rows for j in range(count))
     selector = k
     if base.selector is not None:
         selector = run.terms.add(run.terms.mul(base.selector, run.terms.int(count)), k)
-    return Place(of.of, selector, rows, text, base.optional, base.depth + 1)
+    return Place(of.of, selector, rows, f"{base.text}[...]", base.optional, base.depth + 1)

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
+from operator import is_not
+from types import NoneType
 from typing import Any
 
 from conclave.base.errors import Disabled, ModelMistake, Position
@@ -49,13 +51,14 @@ class SymbolicExecution(Evaluator):
         call = function, arguments, named, position
         if type(function) is Closure or function in acting or self.mistakes is not None:
             return execute_function(self, *call)
-        values = [one if type(one) in _PLAIN else self._settled(one) for one in (*arguments, *named.values())]
+        passed = (*arguments, *named.values())
+        values = [one if type(one) in _PLAIN else self._settled(one) for one in passed]
+        key, is_told = (function, *values, *named), NoneType not in map(type, values)
         try:
-            key = (function, *values, *named)
-            look = None if None in values else known.get(key)
+            look = known.get(key) if is_told else None
         except TypeError:  # an argument that cannot be told apart
-            values = [None]
-        if None in values:
+            is_told = False
+        if not is_told:
             return execute_function(self, *call)
         if look is None or not context.holds(look.reads):
             given = values[: len(arguments)], dict(zip(named, values[len(arguments) :], strict=True))
@@ -64,7 +67,7 @@ class SymbolicExecution(Evaluator):
                 acting.add(function)
                 return execute_function(self, *call)
             context.holds(look.reads)  # notes that all this was read
-        has_objects = any(a is not b for a, b in zip(values, (*arguments, *named.values()), strict=True))
+        has_objects = any(map(is_not, values, passed))
         if has_objects and not look.is_new and not _is_simple(look.value):  # it may be a part of an argument
             return execute_function(self, *call)
         for number in look.reads if context.footprints else ():
