@@ -8,6 +8,8 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
+from benchmarks.promela import processes
+
 IDLE, ASKING, WAITING = range(3)
 ELECTION, ANSWER, COORDINATOR = 1, 2, 3  # 0 is an unused place
 
@@ -28,8 +30,8 @@ class Bully:
         given = [f"n={self.n}", f"crashes={self.crashes}", f"restarts={self.restarts}", *beginning]
         return ["bully", *given, "--property", "no_dead_leader"]
 
-    def promela(self) -> str:
-        """One process, whose every choice is a step."""
+    def promela(self, per_node: bool = False) -> str:
+        """No channel is exclusive (``xr``, ``xs``): timeouts poll links at both ends, and read other nodes' phases."""
         n = self.n
         nodes = range(n)
         pairs = [(i, j) for i in nodes for j in nodes if i != j]
@@ -51,33 +53,33 @@ class Bully:
             asked = [tell(i, j, ELECTION) for j in range(i + 1, n)]
             return "; ".join([f"phase[{i}] = {ASKING}; leader[{i}] = {nobody}", *asked])
 
-        lines += ["active proctype nodes()", "{", "end: do"]
+        steps: list[list[str]] = [[] for _ in nodes]
         for i in nodes:
             gone = [f"(leader[{i}] == {j} && !alive[{j}] && empty(q{j}{i}))" for j in nodes if j != i]
             why = " || ".join([f"leader[{i}] == {nobody}", *gone])
-            lines.append(f"  :: d_step {{ alive[{i}] && phase[{i}] == {IDLE} && ({why}) -> {start(i)} }}")
+            steps[i].append(f"alive[{i}] && phase[{i}] == {IDLE} && ({why}) -> {start(i)}")
             higher = range(i + 1, n)
             overdue = [f"!q{i}{j}??[{ELECTION}] && !q{j}{i}??[{ANSWER}]" for j in higher]
             guard = " && ".join([f"alive[{i}] && phase[{i}] == {ASKING}", *overdue])
-            lines.append(f"  :: d_step {{ {guard} -> {lead(i)} }}")
+            steps[i].append(f"{guard} -> {lead(i)}")
             silent = [f"phase[{j}] == {IDLE} && !q{i}{j}??[{ELECTION}] && !q{j}{i}??[{COORDINATOR}]" for j in higher]
             guard = " && ".join([f"alive[{i}] && phase[{i}] == {WAITING}", *silent])
-            lines.append(f"  :: d_step {{ {guard} -> {start(i)} }}")
-            drops = "; ".join(f"do :: nempty(q{j}{i}) -> q{j}{i}?c :: else break od" for j in nodes if j != i)
+            steps[i].append(f"{guard} -> {start(i)}")
+            drops = "; ".join(f"do :: nempty(q{j}{i}) -> q{j}{i}?c :: true -> break od" for j in nodes if j != i)
             crash = f"crashes_left--; alive[{i}] = false; phase[{i}] = {IDLE}; leader[{i}] = {nobody}; {drops}; c = 0"
-            lines.append(f"  :: d_step {{ alive[{i}] && crashes_left > 0 -> {crash} }}")
+            steps[i].append(f"alive[{i}] && crashes_left > 0 -> {crash}")
             back = f"restarts_left--; alive[{i}] = true; {start(i)}"
-            lines.append(f"  :: d_step {{ !alive[{i}] && restarts_left > 0 -> {back} }}")
+            steps[i].append(f"!alive[{i}] && restarts_left > 0 -> {back}")
         for j, i in pairs:
-            lines.append(f"  :: d_step {{ alive[{i}] && nempty(q{j}{i}) -> q{j}{i}?c;")
-            lines.append("       if")
             answer = f"{tell(i, j, ANSWER)}; if :: phase[{i}] == {IDLE} -> {start(i)} :: else fi"
-            lines.append(f"       :: c == {ELECTION} -> {answer}")
             waits = f"if :: phase[{i}] == {ASKING} -> phase[{i}] = {WAITING} :: else fi"
-            lines.append(f"       :: c == {ANSWER} -> {waits}")
-            lines.append(f"       :: c == {COORDINATOR} -> phase[{i}] = {IDLE}; leader[{i}] = {j}")
-            lines.append("       fi }")
-        return "\n".join([*lines, "  od", "}", ""])
+            steps[i].append(f"""alive[{i}] && nempty(q{j}{i}) -> q{j}{i}?c;
+       if
+       :: c == {ELECTION} -> {answer}
+       :: c == {ANSWER} -> {waits}
+       :: c == {COORDINATOR} -> phase[{i}] = {IDLE}; leader[{i}] = {j}
+       fi""")
+        return "\n".join([*lines, processes(steps, per_node)])
 
     def murphi(self) -> str:
         """Queues as arrays, filled from the front, the rest zeros."""

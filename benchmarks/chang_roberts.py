@@ -5,6 +5,8 @@ from __future__ import annotations
 from collections.abc import Sequence
 from itertools import permutations
 
+from benchmarks.promela import process
+
 Orders = Sequence[Sequence[int]]
 
 
@@ -18,47 +20,70 @@ def all_orders(n: int) -> list[list[int]]:
     return [list(order) for order in permutations(range(1, n + 1))]
 
 
-def conclave(orders: Orders) -> list[str]:
-    """The same for Conclave's command, safety alone."""
+def conclave(orders: Orders, asked: str = "uniqueness") -> list[str]:
+    """The same for Conclave's command, with one property."""
     n = len(orders[0])
     given = [f"identities={','.join(map(str, orders[0]))}"] if len(orders) == 1 else []
-    return ["chang-roberts", f"n={n}", *given, "--property", "uniqueness"]
+    return ["chang-roberts", f"n={n}", *given, "--property", asked]
 
 
-def promela(orders: Orders) -> str:
-    """One process, so that it adds nothing to a state but, with several orders, the choice of one as a first step."""
+TERMINATION = "ltl termination { <> (leaders > 0) }\n"
+"""To append to the Promela. No run is infinite, so fairness only forbids to stop while a step is enabled, and SPIN
+never does: it needs no ``-f``."""
+
+
+def promela(orders: Orders, per_node: bool = False) -> str:
+    """One order, or all orders: then a first step chooses one."""
     n = len(orders[0])
-    fixed = len(orders) == 1
-    lines = [f"#define N {n}", "byte status[N];", "chan q[N] = [N] of { byte };", "hidden byte c;"]
-    if not fixed:
-        lines.append("byte id[N];")
-
-    def identity(i: int) -> str:
-        return str(orders[0][i]) if fixed else f"id[{i}]"
-
-    lines += ["active proctype ring()", "{"]
-    if not fixed:
-        lines.append("  if")
-        for order in orders:
-            choice = "; ".join(f"id[{i}] = {c}" for i, c in enumerate(order))
-            lines.append(f"  :: d_step {{ {choice} }}")
-        lines.append("  fi;")
-    lines.append("end: do")
-    leaders = " + ".join(f"(status[{i}] == 2)" for i in range(n))
-    for i in range(n):
+    head = f"#define N {n}\nchan q[N] = [N] of {{ byte }};\nbyte leaders;\n"
+    if len(orders) == 1:
+        identities, choice = [str(c) for c in orders[0]], ""
+    else:
+        identities = [f"id[{i}]" for i in range(n)]
+        head += "byte id[N];\n"
+        free = "if " + " ".join(f":: id[{i}] == 0 -> id[{i}] = k" for i in range(n)) + " fi"
+        choice = f"byte k; for (k : 1 .. N) {{ {free} }}; k = 0;"
+    if per_node:
+        runs = "; ".join(f"run node(q[{i}], q[{(i + 1) % n}], {c})" for i, c in enumerate(identities))
+        return f"{head}{_NODE}init {{ atomic {{ {choice} {runs} }} }}\n"
+    steps = []
+    for i, identity in enumerate(identities):
         take_part = f"status[{i}] = 1; q[{(i + 1) % n}]!"
-        lines.append(f"  :: d_step {{ status[{i}] == 0 -> {take_part}{identity(i)} }}")
-        lines.append(f"  :: d_step {{ q[{i}]?c ->")
-        lines.append("       if")
-        lines.append(f"       :: c == {identity(i)} -> status[{i}] = 2; assert({leaders} <= 1)")
-        lines.append(f"       :: c > {identity(i)} -> {take_part}c")
-        lines.append(f"       :: else -> if :: status[{i}] == 0 -> {take_part}{identity(i)} :: else fi")
-        lines.append("       fi }")
-    return "\n".join([*lines, "  od", "}", ""])
+        steps.append(f"status[{i}] == 0 -> {take_part}{identity}")
+        steps.append(f"""q[{i}]?c ->
+       if
+       :: c == {identity} -> status[{i}] = 2; leaders++; assert(leaders <= 1)
+       :: c > {identity} -> {take_part}c
+       :: else -> if :: status[{i}] == 0 -> {take_part}{identity} :: else fi
+       fi""")
+    first = choice and f"atomic {{ {choice} }};"
+    return f"{head}byte status[N];\nhidden byte c;\n{process('ring', steps, first)}"
 
 
-def promela_extra(orders: Orders) -> tuple[int, int]:
-    """States and transitions that the choice of an order adds."""
+_NODE = """proctype node(chan from, to; byte identity)
+{
+  byte status, c;
+  xr from; xs to;
+end: do
+  :: d_step { status == 0 -> status = 1; to!identity }
+  :: d_step { from?c ->
+       if
+       :: c == identity -> status = 3
+       :: c > identity -> status = 1; to!c
+       :: else -> if :: status == 0 -> status = 1; to!identity :: else fi
+       fi; c = 0 }
+  :: status == 3 -> d_step { status = 2; leaders++; assert(leaders <= 1) }
+  od
+}
+"""
+"""SPIN reduces only where all options of a loop begin with local steps. So the winner counts itself in the global
+``leaders`` by two further steps."""
+
+
+def promela_extra(orders: Orders, per_node: bool = False) -> tuple[int, int]:
+    """States and transitions that the Promela has beyond Conclave's: by its first step, and by the winner's two."""
+    if per_node:
+        return 1 + 2 * len(orders), 3 * len(orders)
     return (0, 0) if len(orders) == 1 else (1, len(orders))
 
 
@@ -70,10 +95,22 @@ def murphi(orders: Orders) -> str:
     fetch = "" if fixed else "return id[i];"
     if fixed:
         fetch = "\n".join(f"  if i = {i} then return {c}; end;" for i, c in enumerate(orders[0])) + "\n  return 0;"
-    starts = []
-    for k, order in enumerate(orders):
-        given = "" if fixed else "".join(f"  id[{i}] := {c};\n" for i, c in enumerate(order))
-        starts.append(f'startstate "order {k}"\nbegin\n  clear status; clear len; clear q;\n{given}end;\n')
+    start = "startstate\nbegin\n  clear status; clear len; clear q;\nend;\n"
+    if not fixed:  # one start state for each order would take long to compile
+        start = f"""ruleset order: 0..{len(orders) - 1} do
+  startstate
+  var rest: 0..{len(orders) - 1};
+  begin
+    clear status; clear len; clear q; clear id;
+    rest := order;
+    for i: node do
+      id[i] := id[rest % (i + 1)];
+      id[rest % (i + 1)] := i + 1;
+      rest := rest / (i + 1);
+    end;
+  end;
+end;
+"""
     return f"""const N: {n};
 type
   node: 0..N-1;
@@ -119,7 +156,7 @@ ruleset i: node do
   end;
 end;
 
-{"".join(starts)}
+{start}
 invariant "uniqueness"
   forall i: node do forall j: node do status[i] = 2 & status[j] = 2 -> i = j end end;
 """

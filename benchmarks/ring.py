@@ -8,6 +8,8 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
+from benchmarks.promela import process, processes
+
 
 @dataclass(frozen=True)
 class Ring:
@@ -40,8 +42,8 @@ class Ring:
         """The largest message."""
         return 2 * self._coordinator - 1
 
-    def promela(self) -> str:
-        """One process, whose every choice is a step."""
+    def promela(self, per_node: bool = False) -> str:
+        """Channels are exclusive, but no step is local: a node reads whether its successors are alive."""
         n = self.n
         nodes = range(n)
         pairs = [(i, j) for i in nodes for j in nodes if i != j]
@@ -72,27 +74,30 @@ class Ring:
         def join(i: int, message: str) -> str:
             return pass_on(i, message, conclude(i, message))
 
-        lines += ["active proctype nodes()", "{", "end: do"]
+        steps: list[list[str]] = [[] for _ in nodes]
         for i in nodes:
             down = [f"(leader[{i}] == {j} && !alive[{j}])" for j in nodes if j != i]
             why = " || ".join([f"leader[{i}] == {nobody}", *down])
             begin = f"leader[{i}] = {nobody}; waiting[{i}] = true; {join(i, str(1 << i))}"
-            lines.append(f"  :: d_step {{ alive[{i}] && !waiting[{i}] && ({why}) -> {begin} }}")
-            drops = "; ".join(f"do :: nempty(q{j}{i}) -> q{j}{i}?c :: else break od" for j in nodes if j != i)
+            steps[i].append(f"alive[{i}] && !waiting[{i}] && ({why}) -> {begin}")
+            drops = "; ".join(f"do :: nempty(q{j}{i}) -> q{j}{i}?c :: true -> break od" for j in nodes if j != i)
             crash = f"crashes_left--; alive[{i}] = false; waiting[{i}] = false; leader[{i}] = {nobody}; {drops}; c = 0"
-            lines.append(f"  :: d_step {{ alive[{i}] && crashes_left > 0 -> {crash} }}")
-            lines.append(f"  :: d_step {{ !alive[{i}] && restarts_left > 0 -> restarts_left--; alive[{i}] = true }}")
+            steps[i].append(f"alive[{i}] && crashes_left > 0 -> {crash}")
+            steps[i].append(f"!alive[{i}] && restarts_left > 0 -> restarts_left--; alive[{i}] = true")
         for j, i in pairs:
-            lines.append(f"  :: d_step {{ alive[{i}] && nempty(q{j}{i}) -> q{j}{i}?c;")
-            lines.append(f"       if :: c & {1 << i} ->")
-            lines.append(f"            if :: !(c & {self._coordinator}) -> {conclude(i, 'c')} :: else fi")
-            lines.append("       :: else ->")
-            lines.append(f"            if :: !(c & {self._coordinator}) -> {join(i, 'c')}")
             named = f"(c / {self._names}) & {self._coordinator // self._names - 1}"
             follow = f"waiting[{i}] = false; leader[{i}] = {named}; {pass_on(i, 'c', 'skip')}"
-            lines.append(f"            :: else -> {follow} fi")
-            lines.append("       fi }")
-        return "\n".join([*lines, "  od", "}", ""])
+            steps[i].append(f"""alive[{i}] && nempty(q{j}{i}) -> q{j}{i}?c;
+       if
+       :: c & {1 << i} -> if :: !(c & {self._coordinator}) -> {conclude(i, "c")} :: else fi
+       :: else -> if :: !(c & {self._coordinator}) -> {join(i, "c")} :: else -> {follow} fi
+       fi""")
+        if not per_node:
+            return "\n".join([*lines, processes(steps, per_node)])
+        for i in nodes:
+            exclusive = " ".join(f"xr q{j}{i}; xs q{i}{j};" for j in nodes if j != i)
+            lines.append(process(f"node{i}", steps[i], exclusive))
+        return "\n".join(lines)
 
     def murphi(self) -> str:
         """Queues as arrays, filled from the front, the rest zeros; messages are records."""
