@@ -11,95 +11,137 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from importlib.util import find_spec
 from pathlib import Path
+from typing import Any, Protocol
 
-from benchmarks.process import Failed, Run, run
+from benchmarks.lines import Line
+from benchmarks.process import TOP, Failed, Run, run
 
 
 @dataclass(frozen=True)
 class Measured:
-    """One check. whole: seconds from source to verdict; search: seconds of the search alone; memory: bytes at most.
-
-    busy: seconds of processors from source to verdict, which depend less on what else the machine does.
-    """
+    """One check, from source to verdict. seconds: by the clock; busy: of processors; memory: bytes at most."""
 
     states: int
-    transitions: int
-    whole: float
+    seconds: float
     busy: float
-    search: float
     memory: int
 
 
-class Spin:
-    """SPIN: Promela to C, compiled for safety properties with all optimizations, on one core."""
+class Checker(Protocol):
+    """A column of the comparison."""
 
-    name = "SPIN"
-    language = "promela"
+    name: str
+
+    def missing(self) -> str:
+        """What is not installed, or nothing."""
+
+    def version(self) -> str:
+        """Its name and version."""
+
+    def check(self, line: Line, where: Path) -> Measured | None:
+        """None if the model is not written in its language. Raises ``Failed`` for a violation or other counts."""
+
+
+class Spin:
+    """SPIN on one core: all states of one process, or with partial-order reduction of a process for each node."""
+
+    def __init__(self, reduces: bool) -> None:
+        self.name = "SPIN reduced" if reduces else "SPIN"
+        self._reduces = reduces
 
     def missing(self) -> str:
         """What is not installed, or nothing."""
         return _missing("spin", "gcc")
 
-    def check(self, promela: str, where: Path, states: int) -> Measured:
-        """states: how many there will be about, so that the hash table has the right size."""
-        (where / "model.pml").write_text(promela)
-        steps = [
-            run(["spin", "-a", "model.pml"], where),
-            run(["gcc", "-O3", "-march=native", "-DSAFETY", "-DNOFAIR", "-DMEMLIM=16000", "-o", "pan", "pan.c"], where),
-        ]
-        table = max(16, (2 * states).bit_length())
-        last = run(["./pan", "-m1000000", f"-w{table}"], where)
-        if "errors: 0" not in last.text:
-            raise Failed(f"SPIN found an error:\n{last.text}")
-        if "max search depth too small" in last.text:
-            raise Failed("SPIN did not search all states")
-        stored = int(_found(r"(\d+) states, stored", last))
-        transitions = int(_found(r"(\d+) transitions", last)) - 1  # it counts the initial state
-        elapsed = re.search(r"elapsed time ([\d.]+) seconds", last.text)
-        search = max(float(elapsed[1]) if elapsed else 0.0, 0.005)
-        return Measured(stored, transitions, _seconds([*steps, last]), _busy([*steps, last]), search, last.memory)
+    def version(self) -> str:
+        """With that of the C compiler."""
+        spin, gcc = run(["spin", "-V"], TOP), run(["gcc", "-dumpfullversion"], TOP)
+        return f"SPIN {_found('Version ([0-9.]+)', spin)} with gcc {gcc.text.strip()}"
+
+    def check(self, line: Line, where: Path) -> Measured:
+        """The hash table and the compiler's effort fit the size of the search, which a user would have to guess."""
+        size = (self._reduces and line.reduced) or line.transitions
+        flags = [*_optimization(size), *([] if self._reduces else ["-DNOREDUCE"])]
+        steps = pan(line.promela(self._reduces), where, flags, min(size, line.states), line.is_temporal)
+        states, transitions = counts_of_pan(steps[-1])
+        if not self._reduces or line.reduced is None:
+            # the nested search for a cycle takes transitions again
+            counted = line.transitions if line.is_temporal else transitions - line.extra[1]
+            _expect(self.name, line, states - line.extra[0], counted)
+        return _measured(states, steps)
+
+
+def _optimization(transitions: int) -> list[str]:
+    """The level of gcc at which compiling and searching together take least: compiling for speed takes seconds."""
+    return ["-O0"] if transitions < 2_200_000 else ["-O1"] if transitions < 10_000_000 else ["-O3", "-march=native"]
+
+
+def pan(promela: str, where: Path, flags: Sequence[str], states: int, is_temporal: bool = False) -> list[Run]:
+    """Generate, compile and run SPIN's verifier for about so many states. Raises ``Failed`` for a violation."""
+    (where / "model.pml").write_text(promela)
+    defined = ["-DNOFAIR", "-DNOBOUNDCHECK", "-DMEMLIM=16000", *([] if is_temporal else ["-DSAFETY"])]
+    options = ["-m100000", f"-w{max(16, (2 * states).bit_length())}", *(["-a"] if is_temporal else [])]
+    commands = ["spin", "-a", "model.pml"], ["gcc", *flags, *defined, "-o", "pan", "pan.c"], ["./pan", *options]
+    steps = [run(command, where) for command in commands]
+    text = steps[-1].text
+    if "errors: 0" not in text or "too small" in text or "Search not completed" in text:
+        raise Failed(f"SPIN found an error, or did not search all states:\n{text[:2000]}")
+    return steps
+
+
+def counts_of_pan(done: Run) -> tuple[int, int]:
+    """States and transitions; SPIN counts the initial state as a transition."""
+    return int(_found(r"(\d+) states, stored", done)), round(float(_found(r"([\d.e+]+) transitions", done))) - 1
 
 
 class Rumur:
     """Rumur: Murphi to C, on as many threads as there are cores."""
 
     name = "Rumur"
-    language = "murphi"
 
     def missing(self) -> str:
         """What is not installed, or nothing."""
         return _missing("rumur", "gcc")
 
-    def check(self, murphi: str, where: Path, states: int) -> Measured:
+    def version(self) -> str:
+        """Its name and version."""
+        return f"Rumur {_found('version v?([0-9.]+)', run(['rumur', '--version'], TOP))}"
+
+    def check(self, line: Line, where: Path) -> Measured | None:
         """Check a model in Murphi's language."""
-        (where / "model.m").write_text(murphi)
+        if line.murphi is None:
+            return None
+        (where / "model.m").write_text(line.murphi())
         command = ["rumur", "--deadlock-detection", "off", "--output", "model.c", "model.m"]
         compile_it = ["gcc", "-std=c11", "-O3", "-march=native", "-mcx16", "-o", "model", "model.c", "-lpthread"]
-        steps = [run(command, where), run([*compile_it, "-latomic"], where)]
-        last = run(["./model"], where)
-        counts = re.search(r"(\d+) states, (\d+) rules fired", last.text)
-        if counts is None or "No error found" not in last.text:
-            raise Failed(f"Rumur did not end well:\n{last.text[-2000:]}")
-        times = _seconds([*steps, last]), _busy([*steps, last]), last.seconds
-        return Measured(int(counts[1]), int(counts[2]), *times, last.memory)
+        steps = [run(command, where), run([*compile_it, "-latomic"], where), run(["./model"], where)]
+        counts = re.search(r"(\d+) states, (\d+) rules fired", steps[-1].text)
+        if counts is None or "No error found" not in steps[-1].text:
+            raise Failed(f"Rumur did not end well:\n{steps[-1].text[-2000:]}")
+        _expect(self.name, line, int(counts[1]), int(counts[2]))
+        return _measured(line.states, steps)
 
 
 class Tlc:
-    """TLC, on as many workers as there are cores; it tells states apart by 64-bit fingerprints, not exactly.
-
-    It does not say what its search alone takes, so that ``search`` is the whole.
-    """
+    """TLC, on as many workers as there are cores; it tells states apart by 64-bit fingerprints, not exactly."""
 
     name = "TLC"
-    language = "tla"
 
     def missing(self) -> str:
         """What is not installed, or nothing."""
         return _missing("java") or ("" if _tools() else "tla2tools.jar, which TLA2TOOLS is to name,")
 
-    def check(self, tla: str, where: Path, states: int) -> Measured:
+    def version(self) -> str:
+        """With that of Java."""
+        tlc = _found(r"Version ([\d.]+)", run(["java", "-cp", _tools(), "tlc2.TLC", "-h"], TOP, allowed=(0, 1)))
+        java = _found(r'version "([^"]+)"', run(["java", "-version"], TOP))
+        return f"TLC {tlc} with Java {java}"
+
+    def check(self, line: Line, where: Path) -> Measured | None:
         """Check a model in TLA+."""
-        (where / "model.tla").write_text(tla)
+        if line.tla is None:
+            return None
+        (where / "model.tla").write_text(line.tla())
         (where / "model.cfg").write_text("INIT Init\nNEXT Next\nINVARIANT Safe\n")
         java = ["java", "-XX:+UseParallelGC", "-cp", _tools(), "tlc2.TLC"]
         done = run(
@@ -110,7 +152,8 @@ class Tlc:
         if not counts or "No error has been found" not in done.text:
             raise Failed(f"TLC did not end well:\n{done.text[-2000:]}")
         generated, distinct = (int(count.replace(",", "")) for count in counts[-1])
-        return Measured(distinct, generated - initial, done.seconds, done.busy, done.seconds, done.memory)
+        _expect(self.name, line, distinct, generated - initial)
+        return _measured(distinct, [done])
 
 
 def _tools() -> str:
@@ -121,30 +164,48 @@ def _tools() -> str:
     return next((place for place in places if Path(place).is_file()), "")
 
 
-Peer = Spin | Rumur | Tlc
-PEERS: tuple[Peer, ...] = (Spin(), Rumur(), Tlc())
+PEERS: tuple[Checker, ...] = (Spin(reduces=False), Spin(reduces=True), Rumur(), Tlc())
 
 
 class Conclave:
-    """Conclave, by its command, as a process of its own."""
+    """The Conclave that an interpreter has, by its command, as a process of its own."""
 
-    name = "Conclave"
-
-    def __init__(self, threads: int | None = None) -> None:
+    def __init__(self, name: str = "Conclave", python: str = sys.executable, threads: int | None = None) -> None:
+        self.name = name
+        self._python = os.path.abspath(shutil.which(python) or python)
         self._threads = [] if threads is None else ["--threads", str(threads)]
 
     def missing(self) -> str:
-        """Nothing."""
-        return ""
+        """What is not installed, or nothing."""
+        return _missing(self._python)
 
-    def check(self, arguments: Sequence[str], where: Path) -> Measured:
-        """Check a model given as on the command line."""
-        words = ["run", *arguments, "--exhaustive", "--json", *self._threads]
-        command = [sys.executable, "-m", "conclave.command.main", *words]
-        done = run(command, Path(__file__).parent.parent, allowed=(0, 1))
-        result = json.loads(done.text)
-        search = result["seconds"]["search"] if isinstance(result.get("seconds"), dict) else result["search_seconds"]
-        return Measured(result["states"], result["transitions"], done.seconds, done.busy, search, done.memory)
+    def version(self) -> str:
+        """The version of Python that it runs on."""
+        return f"{self.name} with {run([self._python, '--version'], TOP).text.strip()}"
+
+    def ask(self, words: Sequence[str]) -> tuple[dict[str, Any], Run]:
+        """What ``conclave run`` with these words says in JSON, and what that took."""
+        command = [self._python, "-m", "conclave.command.main", "run", *words, "--json", *self._threads]
+        done = run(command, TOP, allowed=(0, 1))
+        return json.JSONDecoder().raw_decode(done.text, done.text.index("{\n"))[0], done
+
+    def check(self, line: Line, where: Path) -> Measured:
+        """If symmetry reduction left states out, the counts differ: no peer uses it."""
+        found, done = self.ask([*line.conclave, "--exhaustive"])
+        if any(one["verdict"] in ("violated", "unknown") for one in found["properties"].values()):
+            raise Failed(f"{self.name} does not find that all holds:\n{done.text[:2000]}")
+        _expect(self.name, line, found.get("representatives") or found["states"], found["transitions"])
+        return _measured(line.states, [done])
+
+
+def _expect(name: str, line: Line, states: int, transitions: int) -> None:
+    if (states, transitions) != (line.states, line.transitions):
+        wanted = f"{line.states} and {line.transitions}"
+        raise Failed(f"{line.name}: {name} counts {states} states and {transitions} transitions, not {wanted}")
+
+
+def _measured(states: int, steps: Sequence[Run]) -> Measured:
+    return Measured(states, sum(one.seconds for one in steps), sum(one.busy for one in steps), steps[-1].memory)
 
 
 def _missing(*programs: str) -> str:
@@ -156,11 +217,3 @@ def _found(pattern: str, done: Run) -> str:
     if match is None:
         raise Failed(f"no {pattern} in:\n{done.text[-2000:]}")
     return match[1]
-
-
-def _busy(steps: Sequence[Run]) -> float:
-    return sum(step.busy for step in steps)
-
-
-def _seconds(steps: Sequence[Run]) -> float:
-    return sum(step.seconds for step in steps)

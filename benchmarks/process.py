@@ -10,6 +10,8 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
+TOP = Path(__file__).parent.parent
+
 
 @dataclass(frozen=True)
 class Run:
@@ -24,7 +26,7 @@ class Run:
     memory: int
 
 
-REST = 0.5
+REST = 0.2
 """Seconds before each program, in which the system gets done with the memory of the one before."""
 
 
