@@ -3,14 +3,11 @@
 from __future__ import annotations
 
 import argparse
-import json
 import sys
-from pathlib import Path
-from statistics import median
 
-from benchmarks.process import run
+from benchmarks import page
+from benchmarks.peers import Conclave
 
-TOP = Path(__file__).parent.parent
 FALLING = "identities=" + ",".join(map(str, range(11, 0, -1)))
 LINES = [
     ("Bully", ["bully"], ["n=4"]),
@@ -21,29 +18,23 @@ LINES = [
 
 
 def main() -> int:
-    """Measure each line; 1 if any counts differ."""
+    """Print the table; 1 if any counts differ."""
     parser = argparse.ArgumentParser(prog="python -m benchmarks.actors", description=__doc__)
-    parser.add_argument("--repeat", type=int, default=3, help="rounds; medians are printed (3)")
-    parser.add_argument("--only", default="", help="lines whose names contain this")
-    chosen = parser.parse_args()
-    are_equal = True
-    for name, model, parameters in (line for line in LINES if chosen.only in line[0]):
-        counts, costs = set(), []
-        for words in (model, [f"examples/classics.py:{name}"]):
-            options = ["--engine", "explorer", "--threads", "1", "--json"]
-            command = [sys.executable, "-m", "conclave", "run", *words, *parameters, *options]
-            runs = [run(command, TOP, allowed=(0, 1)) for _ in range(chosen.repeat)]
-            found = json.JSONDecoder().raw_decode(runs[0].text[runs[0].text.index("{\n") :])[0]
-            counts.add((found["states"], found["transitions"]))
-            costs.append((median(one.busy for one in runs), median(one.memory for one in runs)))
-        (seconds, memory), (actor_seconds, actor_memory) = costs
-        print(
-            f"{name} {' '.join(parameters)}: states and transitions {counts}; model {seconds:.1f} s, "
-            f"{memory / 1e6:.0f} MB; actor {actor_seconds / seconds:.2f}x, {actor_memory / memory:.2f}x",
-            flush=True,
+    parser.add_argument("--only", default="", help="actors whose names contain this")
+    only = parser.parse_args().only
+    print(page.head("actor", "states", "the model: processor time, memory", "the actor: time", "memory"))
+    for name, model, parameters in (line for line in LINES if only in line[0]):
+        (found, shipped), (same, actor) = (
+            Conclave(threads=1).ask([*words, *parameters, "--engine", "explorer"])
+            for words in (model, [f"examples/classics.py:{name}"])
         )
-        are_equal &= len(counts) == 1
-    return 0 if are_equal else 1
+        if (found["states"], found["transitions"]) != (same["states"], same["transitions"]):
+            print(f"{name}: the actor has other numbers of states or transitions than the model", file=sys.stderr)
+            return 1
+        costs = f"{page.seconds(shipped.busy)}, {page.megabytes(shipped.memory)}"
+        ratios = (f"{page.rounded(ratio)}x" for ratio in (actor.busy / shipped.busy, actor.memory / shipped.memory))
+        print(page.row(f"`{name} {' '.join(parameters)}`", page.count(found["states"]), costs, *ratios), flush=True)
+    return 0
 
 
 if __name__ == "__main__":

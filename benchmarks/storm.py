@@ -12,6 +12,7 @@ import tempfile
 import time
 from collections.abc import Callable
 from fractions import Fraction
+from importlib.metadata import version
 from importlib.util import find_spec
 from pathlib import Path
 from random import Random
@@ -19,6 +20,7 @@ from typing import Any, TypeVar
 
 import numpy as np
 
+from benchmarks import page
 from conclave.checking.chances import chances_of
 from conclave.liveness.fairness import Fairness
 from conclave.liveness.run_graph import RunGraph
@@ -139,7 +141,7 @@ def main() -> None:
     ours, theirs = zip(*(compared(random_process(seed)) for seed in range(count)), strict=True)
     rows[f"{count} seeded processes, exact"] = sum(ours), sum(theirs)
     rows["`randomized n=4`, six values; Storm in floating point"] = _of_a_large_graph()
-    print("| process | Conclave | Storm |\n| --- | ---: | ---: |")
+    print(page.head("process", "Conclave", f"stormpy {version('stormpy')}"))
     for name, (our_time, their_time) in rows.items():
         print(f"| {name} | {our_time:.3f} s | {their_time:.3f} s |")
 

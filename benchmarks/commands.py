@@ -1,0 +1,95 @@
+"""What single commands take: ``python -m benchmarks.commands [TABLE ...]`` prints these tables of ``README.md``."""
+
+from __future__ import annotations
+
+import argparse
+import tempfile
+from importlib.util import find_spec
+from typing import Any
+
+from benchmarks import page
+from benchmarks.chang_roberts import one_order
+from benchmarks.peers import Conclave
+
+ALONE = "--engine explorer"
+UNIQUENESS = "--property uniqueness"
+BMC = "--engine bmc --seconds 60"
+
+TABLES = {
+    "all-properties": [
+        "bully n=3 crashes=1 restarts=1",
+        "ring n=3 crashes=1",
+        "lamport n=3 crashes=1",
+        "raft n=5",
+        "bully n=4 crashes=1 restarts=1 beginning=leader",
+        "ring n=3 crashes=1 restarts=1",
+        f"ring n=3 crashes=1 restarts=1 {ALONE}",
+    ],
+    "large": [
+        f"bully n=4 {UNIQUENESS} --threads 1",
+        f"bully n=4 {UNIQUENESS} {ALONE}",
+        f"bully n=4 {UNIQUENESS} --threads 1 --memory 16M --disk DIR",
+        f"chang-roberts n=19 identities=ORDER {UNIQUENESS} {ALONE}",
+    ],
+    "bmc": [
+        f"paxos-promise-not-on-disk n=5 crashes=1 restarts=1 --property one_value {BMC}",
+        f"paxos-any-vote-taken-over n=5 --property one_value {BMC}",
+        f"raft-vote-not-on-disk n=5 crashes=1 restarts=1 early_timeouts=1 {UNIQUENESS} {BMC}",
+        f"lease-counted-from-answer n=5 pauses=1 {UNIQUENESS} {BMC}",
+        f"bully n=3 --property termination {BMC}",
+        *(
+            f"benchmarks/wide.py:{words} {BMC}"
+            for words in (
+                "WideRing n=3 crashes=1 --property agreement",
+                f"WideBully n=3 crashes=1 restarts=1 {UNIQUENESS}",
+                f"WideBully n=2 crashes=1 most=5000 {UNIQUENESS}",
+                "WideListRing n=3 crashes=1 --property agreement",
+                "WideGarciaMolina n=3 wrong_suspicions=1 --property validity",
+                f"ForetoldRandomized n=2 numbers=1000 crashes=1 restarts=1 {UNIQUENESS}",
+                "ForetoldItaiRodeh n=3 numbers=1000 losses=1 --property agreement",
+            )
+        ),
+    ],
+}
+
+
+def main() -> None:
+    """Print the chosen tables."""
+    parser = argparse.ArgumentParser(prog="python -m benchmarks.commands", description="What single commands take.")
+    parser.add_argument("tables", nargs="*", metavar="TABLE", help=f"of {', '.join(TABLES)} (default: all)")
+    parser.add_argument("--only", default="", help="commands that contain this")
+    chosen = parser.parse_args()
+    if not set(chosen.tables) <= set(TABLES):
+        parser.error(f"the tables are {', '.join(TABLES)}")
+    for table in chosen.tables or TABLES:
+        if table == "bmc":
+            print(f"The SAT solver is {'CaDiCaL' if find_spec('pysat') else 'that of Z3'}.\n")
+        result = {"bmc": ["result"], "large": ["states", "bytes per state"]}.get(table, ["states"])
+        print(page.head("`conclave run`", *result, "time", "processor time", "memory"))
+        for command in (one for one in TABLES[table] if chosen.only in one):
+            print(_row(table, command), flush=True)
+        print()
+
+
+def _row(table: str, command: str) -> str:
+    with tempfile.TemporaryDirectory() as where:
+        words = command.replace("ORDER", ",".join(map(str, one_order(19)[0]))).split()
+        found, done = Conclave().ask([where if word == "DIR" else word for word in words])
+    if table == "bmc":
+        result = [_verdict(found)]
+    else:
+        result = [page.count(found["states"]) + ("" if found["complete"] else ", not all")]
+    if table == "large":
+        result.append("on disk" if found["on_disk"] else page.rounded(found["memory"] / found["states"]))
+    costs = page.seconds(done.seconds), page.seconds(done.busy), page.megabytes(done.memory)
+    return page.row(f"`{command.removesuffix(' ' + BMC)}`", *result, *costs)
+
+
+def _verdict(found: dict[str, Any]) -> str:
+    """Of the one property that was asked."""
+    one = next(one for name, one in found["properties"].items() if name != "no model error")
+    return str(one["verdict"]) + (f" in {len(one['trace'])} steps" if one["trace"] else "")
+
+
+if __name__ == "__main__":
+    main()
