@@ -13,9 +13,10 @@ from __future__ import annotations
 import ast
 import hashlib
 import math
+import os
 import sys
 import time
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 from functools import cache
 from importlib.util import resolve_name
@@ -153,10 +154,12 @@ def _has_source(module: ModuleType) -> bool:
 
 def is_as_loaded(path: Path) -> bool:
     """Whether a file surely says what it said when this process loaded it."""
+    return are_untouched([path]) and not has_stale_bytecode(path)
+
+
+def are_untouched(paths: Iterable[Path]) -> bool:
+    """Whether files have surely not changed since this process began."""
     try:
-        now = path.stat()
-        if now.st_ctime_ns > _STARTED - _GRAIN:
-            return False
-        return not has_stale_bytecode(path)
+        return all(os.stat(path).st_ctime_ns <= _STARTED - _GRAIN for path in paths)
     except FileNotFoundError:
         return False

@@ -20,7 +20,7 @@ from pathlib import Path
 
 from conclave.base.cache import cache_directory, cache_places, keep, read_kept
 from conclave.base.errors import ConclaveError
-from conclave.checking.dependencies import checker_files, dependencies_of, is_as_loaded
+from conclave.checking.dependencies import are_untouched, checker_files, dependencies_of, is_as_loaded
 from conclave.checking.find_model import find_model
 from conclave.checking.suites.check_suites import Plan, check_all, model_of
 from conclave.checking.suites.compare import Checked, compare, compare_opinions
@@ -131,7 +131,7 @@ def _is_whole(checked: Checked) -> bool:
 
 def _keep(place: Path, checked: Checked) -> None:
     files = _files(checked.configuration.model)
-    if files is not None and all(map(is_as_loaded, (*files, *checker_files()))):  # still: workers read them, too
+    if files is not None and all(map(is_as_loaded, files)) and are_untouched(checker_files()):  # workers read them, too
         keep(place, to_bytes(checked))
 
 
