@@ -121,7 +121,7 @@ def _one_by_one(exploration: Exploration) -> Exploration:
     search, request = exploration.search, exploration.request
     room_beside(search.states, search.transitions, search.memory, request.memory)
     beside = 0 if search.is_remote else search.memory
-    return explore(replace(request, memory=request.memory - beside))
+    return explore(replace(request, memory=request.memory - beside), for_graph=True)
 
 
 def _draws(model: Model) -> bool:

@@ -114,6 +114,7 @@ def explore(
     persistence: Persistence | OnCluster | None = None,
     on_violation: Callable[[Exploration, int], None] | None = None,
     may_reduce: bool = False,
+    for_graph: bool = False,
 ) -> Exploration:
     """Search all states of a model, or as far as memory, Ctrl-C and the deadline of the request allow.
 
@@ -121,6 +122,7 @@ def explore(
     persistence: how the search is to outlive memory and the process, in which case the exploration's ``long`` is to be
     closed. on_violation: told of each property that turns out to be violated, by its number, while the search goes on.
     may_reduce: where nodes are alike, one state may be looked at for all that differ in their names alone.
+    for_graph: the state graph will be asked for.
     Raises ``ModelMistake`` where the model is outside of the language, ``UsageError`` where it is too large to begin,
     ``GaveUp`` where not even the model could be compiled, ``MemoryError`` where not even the initial states fit.
     """
@@ -170,8 +172,8 @@ def explore(
     if persistence is not None:
         working = long = persistence.begin(request, properties, native, problem, footprints, decided_after)
     else:
-        begin = partial(problem.search, request.memory, request.threads, footprints, decided_after)
-        working = AlikeSearch(request, native, problem, begin, decided_after) if may_reduce else begin()
+        begin = partial(problem.search, request.memory, request.threads, footprints, decided_after, for_graph)
+        working = AlikeSearch(request, native, problem, begin, decided_after, for_graph) if may_reduce else begin()
     found = Exploration(request, system, native, working.current, tuple(properties), long=long)
     begun = time.perf_counter()
     better = BackgroundCompile(native, working, has_company)

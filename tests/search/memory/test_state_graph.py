@@ -8,10 +8,16 @@ import numpy as np
 import pytest
 from hypothesis import given, settings
 
+from conclave.models.lamport import Lamport
+from conclave.models.paxos import Paxos
+from conclave.runs.request import Request
+from conclave.search.exploration import explore
+from conclave.search.memory import edge_log, memory_search
 from conclave.search.memory.memory_search import MemorySearch
 from conclave.search.memory.state_graph import build_graph, evaluate, has_expanded
 from conclave.search.search import Status
 from tests.random_cases import cases
+from tests.search.memory.components import components
 from tests.search.memory.machines import chang_roberts, table_machine
 from tests.search.memory.naive import tables
 from tests.search.memory.test_memory_search import MEMORY, run
@@ -37,6 +43,59 @@ def test_random_tables(table: dict[str, Any]) -> None:
             (int(label), names[target]) for label, target in zip(graph.labels[row], graph.targets[row], strict=True)
         ]
         assert steps == table["steps"][name]
+
+
+def noting(machine: Any, memory: int = MEMORY, **options: Any) -> MemorySearch:
+    search = MemorySearch(*machine.arguments(), 0, 0, 0, memory_limit=memory, **options)
+    search.note_transitions()
+    while search.advance(0.2) is Status.RUNNING:
+        pass
+    return search
+
+
+def demand_same_graph(search: MemorySearch) -> None:
+    """The first graph uses the log up, if there is one; the second is made by expanding all states."""
+    first, second = build_graph(search), build_graph(search)
+    assert search.log is None
+    for one, other in zip(vars(first).values(), vars(second).values(), strict=True):
+        assert np.array_equal(one, other)
+
+
+@settings(max_examples=cases(60))
+@given(tables())
+def test_noted_transitions_of_random_tables(table: dict[str, Any]) -> None:
+    machine = table_machine(**table)
+    search = noting(machine)
+    if search.status is Status.DONE:
+        assert search.log is not None
+        demand_same_graph(search)
+
+
+@pytest.mark.parametrize(("threads", "room"), [(1, 1 << 29), (2, 1 << 29), (2, 1 << 20)])
+def test_noted_transitions_of_many_rounds(monkeypatch: pytest.MonkeyPatch, threads: int, room: int) -> None:
+    monkeypatch.setattr(edge_log, "MOST_BYTES", room)
+    machine = chang_roberts([[3 * i % 11 + 1 for i in range(11)]])
+    search = noting(machine, 1 << 30, threads=threads)
+    assert (search.log is not None) == (room > 8 * search.transitions)
+    demand_same_graph(search)
+
+
+def test_a_skipped_edge_ends_the_log(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(memory_search, "COMMUTING_AFTER", 0)
+    machines = [components(seed, False) for seed in range(20)]
+    searches = [noting(one.machine, footprints=one.footprints) for one in machines]
+    searches = [search for search in searches if search.status is Status.DONE]
+    assert any(search.log is None for search in searches)
+    for search in searches:
+        demand_same_graph(search)
+
+
+@pytest.mark.parametrize("model", [Lamport(n=3, spread=3), Paxos(n=3)], ids=lambda one: type(one).__name__)
+def test_searches_of_models_with_counters_note_their_transitions(model: Any) -> None:
+    exploration = explore(Request(model), for_graph=True)  # which owns the code
+    search = exploration.search.all_in_memory
+    assert search.log is not None
+    demand_same_graph(search)
 
 
 def test_chang_roberts() -> None:

@@ -78,6 +78,7 @@ class ExplorerEngine(Engine):
                 _persistence(request),
                 None if tell is None else lambda found, k: tell(violation_of(found, k)),
                 may_reduce=not (request.option(NO_SYMMETRY) or bounds or chances or has_tables(request.model)),
+                for_graph=bool(chosen.temporal or bounds or chances),
             )
         except NoProcessor as problem:
             return nothing_known(request, self.name, f"{problem}; give more with --seconds, or leave --cluster out")

@@ -140,7 +140,7 @@ class Queued(Struct):
     """A successor in a queue to the shard that it belongs to."""
 
     root: Word
-    kind: Word  # and above it, once it is being looked up, its key
+    kind: Word  # and above it, while it is looked up, its key; afterwards the number of the state
 
 
 class Scratch(Struct, lines=True):
@@ -188,6 +188,10 @@ class Shard(Scratch, lines=True):
     skips: int  # address, by state, of a mask of the groups whose edges are not followed from there
     rows: int  # address of the states that are to be sent to other parts, each with its kind
     row_count: int
+    log: Words  # the transitions out of its states
+    log_ends: Halves  # by state, where these end
+    log_room: int  # transitions and states that fit; 0 if there is no log
+    logged: int  # transitions whose targets are known
 
 
 class Control(Struct, lines=True):

@@ -85,6 +85,7 @@ def absorb_into(control: Control, index: int, slots: int) -> None:
                 key = entry.kind
                 state, bucket = find(root, key, bucket_of(key, shard), shard, root_size, slots)
                 kind = int(key & _KIND)
+                entry.kind = Word(states if state < 0 else state)
                 if state < 0:
                     store_root(roots, root_size, states, root)
                     insert(bucket, key, states, slots)

@@ -30,6 +30,7 @@ from conclave.search.memory.kernels_batch import (
     rows_of_a_batch,
 )
 from conclave.search.memory.kernels_check import check_state
+from conclave.search.memory.kernels_log import log_labels, log_owners
 from conclave.search.memory.kernels_parts import send_others
 from conclave.search.memory.kernels_rows import crowded
 from conclave.search.memory.kernels_tree import compress_apart, owner_of, record_at
@@ -61,10 +62,14 @@ def expand(control: Control, index: int) -> None:
             return
         skips = place_of_mask(control, shard.skips, parent)
         count, made, failed = make_batch(control, shard, shard.roots, parent, end, skips)
+        if shard.log_room != 0:
+            log_labels(shard, parent, count, made)
         count_steps(control, shard, parent, count, skips)
         if control.parts != 0:
             left -= send_others(control, shard, count)
         last = compress_batch(control, shard, count, index)
+        if shard.log_room != 0:
+            log_owners(control, shard, made, last)
         for at in range(shard.successors, last, record_size(control)):
             record = Record(at)
             enqueue(shard, record.root, owner_of(record.share, shards), record.kind)

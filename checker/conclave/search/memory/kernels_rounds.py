@@ -29,6 +29,7 @@ from conclave.native.kernels.structs import (
 )
 from conclave.search.memory.kernels_absorb import absorb
 from conclave.search.memory.kernels_expand import expand
+from conclave.search.memory.kernels_log import log_targets
 
 ROUND_SHIFT = 5  # in a round, a shard makes successors for this power of two of the states found so far
 
@@ -161,6 +162,8 @@ def end_round(control: Control) -> int:
         states += shard.states
         shard.done = TO_EXPAND
         shard.begin = shard.expanded
+        if shard.log_room != 0:
+            log_targets(shard)
         for other in range(shards):
             shard.lengths[other] = 0
         left += shard.level_end - shard.expanded

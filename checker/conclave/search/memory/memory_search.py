@@ -6,6 +6,7 @@ import ctypes
 import time
 from bisect import bisect_right
 from collections.abc import Callable, Iterable, Iterator, Sequence
+from contextlib import suppress
 from typing import TYPE_CHECKING
 
 import numpy as np
@@ -16,6 +17,7 @@ from conclave.base.deadline import keep_going
 from conclave.native.kernels import structs
 from conclave.runs.memory_limit import searchable_memory
 from conclave.search.memory.buckets import MOST_IN_A_SHARD, Buckets
+from conclave.search.memory.edge_log import EdgeLog
 from conclave.search.memory.growth import Chore, done, make_room, refill
 from conclave.search.memory.label_kinds import Kinds
 from conclave.search.memory.memory import release, reserve
@@ -94,6 +96,8 @@ class MemorySearch(Search):
     """
 
     is_out_of_numbers = False
+    log: EdgeLog | None = None
+    """All transitions so far, if they are noted: see ``note_transitions``."""
 
     def __init__(
         self,
@@ -142,6 +146,19 @@ class MemorySearch(Search):
         self._seed(np.ascontiguousarray(initial, np.uint64).reshape(-1, words))
 
     # Progress
+
+    def note_transitions(self) -> None:
+        """Before it begins: note transitions for the state graph, until an edge is skipped or memory gets short."""
+        assert self.transitions == 0
+        if searchable_memory() is None:  # otherwise address space is scarce
+            with suppress(MemoryError):
+                self.log = EdgeLog(self.shards, self.limit)
+
+    def drop_log(self) -> None:
+        """Forget the transitions that have been noted, and note no more."""
+        log, self.log = self.log, None
+        if log is not None:
+            log.close()
 
     def advance(self, seconds: float) -> Status:
         """Explore for about so many seconds, without Python's lock, and say what it came to so far."""
@@ -471,6 +488,8 @@ class MemorySearch(Search):
         reason = self._run()
         if reason == structs.PAUSED:
             self._rate = (self.transitions - before + 1) / max(time.perf_counter() - start, 1e-6)
+        if self.log is not None and (not self.log.is_whole or self.memory > self.limit // 2):
+            self.drop_log()
         self._forget_skips()
         self._settle(reason)
 

@@ -52,10 +52,17 @@ class SearchProblem:
         threads: int | None = None,
         footprints: Callable[[], Sequence[Footprint]] | None = None,
         decided_after: int | None = None,
+        for_graph: bool = False,
     ) -> MemorySearch:
-        """A search in memory. Raises ``MemoryError`` if not even the initial states fit."""
+        """A search in memory. Raises ``MemoryError`` if not even the initial states fit.
+
+        for_graph: the state graph will be needed; see ``MemorySearch.note_transitions``.
+        """
         from conclave.search.memory.memory_search import MemorySearch
 
-        return MemorySearch(
+        search = MemorySearch(
             **vars(self), memory_limit=memory, decided_after=decided_after, threads=threads, footprints=footprints
         )
+        if for_graph:
+            search.note_transitions()
+        return search

@@ -67,7 +67,7 @@ def build_graph(
 ) -> StateGraph:
     """All transitions between the states of a search that is DONE, or those out of its first few levels.
 
-    Every state is expanded once more, so that searches that need no graph do not pay for one.
+    Every state is expanded once more, unless the search has noted its transitions; a whole graph uses that log up.
     threads: all cores if not given. report: told now and then of how many states how many transitions are known.
     Raises ``ValueError`` where the search has not expanded all these states, ``MemoryError`` where the arrays do not
     fit, ``RuntimeError`` where the steps differ from those that the search saw.
@@ -78,6 +78,7 @@ def build_graph(
     states = search.states if levels is None else int(numbering.starts[levels + 1].sum())
     starts, shifts = np.ascontiguousarray(numbering.starts), np.ascontiguousarray(numbering.shifts)
 
+    has_log = search.log is not None and search.log.is_whole and search.status is Status.DONE
     most = min(transitions, _CHUNK * search.fanout)
     rooms: dict[int, _Room] = {}  # fresh memory costs as much as writing to it, so that each scratch keeps its own
 
@@ -94,7 +95,11 @@ def build_graph(
         found = []
         for part in parts:
             graph.set(offsets=offsets, targets=targets, labels=labels, room=targets.size)
-            if search.kernels.link(search.control, scratch.fields, graph, part.level, *part.place):
+            if (
+                search.kernels.link_from_log(search.control, graph, part.level, *part.place)
+                if has_log
+                else search.kernels.link(search.control, scratch.fields, graph, part.level, *part.place)
+            ):
                 raise RuntimeError("the steps of a state differ from those that the search saw")
             ends, made = part.end - part.begin + 1, offsets[part.end - part.begin]
             found.append((offsets[:ends], targets[:made], labels[:made]))
@@ -115,7 +120,9 @@ def build_graph(
             total += to.size
         if report is not None:
             report(parts[-1].first + parts[-1].end - parts[-1].begin, total)
-    if levels is not None:  # the states of the next level are known, but not what leads on from them
+    if levels is None:
+        search.drop_log()
+    else:  # the states of the next level are known, but not what leads on from them
         offsets[int(numbering.starts[levels].sum()) + 1 :] = total
     return StateGraph(offsets, targets[:total], labels[:total], np.arange(search.initial_states, dtype=np.int64))
 

@@ -42,9 +42,10 @@ class AlikeSearch:
         problem: SearchProblem,
         begin: Callable[[], Search],
         decided_after: int | None = None,
+        for_graph: bool = False,
     ) -> None:
         self._request, self._native, self._problem = request, native, problem
-        self._decided_after = decided_after
+        self._decided_after, self._for_graph = decided_after, for_graph
         self._is_open = True
         temporal = request.chosen.temporal if native.system.model.counting else ()
         self._after = AFTER * (LATER if any(not is_branching(claim) for _, claim in temporal) else 1)
@@ -108,10 +109,12 @@ class AlikeSearch:
             fanout=self._problem.fanout + symmetry.room,
             initial=np.unique(symmetry.canonical(self._problem.initial)[0], axis=0),
         )
-        search = problem.search(request.memory, request.threads, None, self._decided_after)
+        search = problem.search(request.memory, request.threads, None, self._decided_after, self._for_graph)
         before = self.current.nearest if max(self.current.first_violation) >= 0 else None
         if before is not None and before.memory > request.memory // 16:
             before = None
+        if before is not None:
+            before.drop_log()
         return QuotientSearch(symmetry, prover, search, self._problem.initial, before)
 
 

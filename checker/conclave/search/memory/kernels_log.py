@@ -1,0 +1,79 @@
+"""Transitions that are noted while a search takes them, so that its graph needs no second expansion.
+
+Each shard has a log of the transitions out of its states, a word for each: the label above, and below it the target,
+as its number in its shard with the index of that shard in the lowest bits. The number is filled in at the end of the
+round, from the queue in which the target was looked up.
+"""
+
+from __future__ import annotations
+
+from conclave.native.kernels.kernel_language import Word, export, outline
+from conclave.native.kernels.structs import MOST_SHARDS, Control, Graph, Queued, Record, Shard
+from conclave.search.memory.kernels_batch import record_size
+from conclave.search.memory.kernels_look import shift_of
+from conclave.search.memory.kernels_tree import owner_of
+
+_SHARD_BITS = MOST_SHARDS.bit_length() - 1
+_LOW = 0xFFFFFFFF
+
+
+@outline
+def log_labels(shard: Shard, parent: int, count: int, made: int) -> None:
+    """Note the labels of a batch, whose first state is given; the log ends if it is full."""
+    first = shard.transitions
+    if max(first + made, parent + count) > shard.log_room:
+        shard.log_room = 0
+        return
+    for k in range(count):
+        shard.log_ends[parent + k] = first + shard.parents[k]
+    for k in range(made):
+        shard.log[first + k] = Word(shard.labels[k]) << 32
+
+
+@outline
+def log_owners(control: Control, shard: Shard, made: int, last: int) -> None:
+    """Note to which shard each successor of that batch is sent; the log ends if an edge has been skipped.
+
+    last: where the records of the successors end.
+    """
+    stride = record_size(control)
+    if last != shard.successors + made * stride:
+        shard.log_room = 0
+        return
+    for k in range(made):
+        owner = owner_of(Record(shard.successors + k * stride).share, control.shard_count)
+        shard.log[shard.transitions + k] |= Word(owner)
+
+
+@outline
+def log_targets(shard: Shard) -> None:
+    """Note which states the successors of a round have turned out to be. The lengths of the queues are used up."""
+    log = shard.log
+    for owner in range(MOST_SHARDS):
+        shard.lengths[owner] = 0
+    for edge in range(shard.logged, shard.transitions):
+        owner = int(log[edge]) & (MOST_SHARDS - 1)
+        log[edge] |= Queued(shard.queues[owner] + Queued.bytes * shard.lengths[owner]).kind << _SHARD_BITS
+        shard.lengths[owner] += 1
+    shard.logged = shard.transitions
+
+
+@export
+def link_from_log(control: Control, graph: Graph, level: int, index: int, begin: int, end: int) -> int:
+    """What ``link`` does, for a search whose logs are whole."""
+    shard = control.shards[index]
+    first = 0
+    if begin > 0:
+        first = shard.log_ends[begin - 1]
+    graph.offsets[0] = 0
+    for state in range(begin, end):
+        graph.offsets[state - begin + 1] = shard.log_ends[state] - first
+    if graph.offsets[end - begin] > graph.room:
+        return 1
+    for k in range(graph.offsets[end - begin]):
+        entry = shard.log[first + k]
+        home = int(entry) & (MOST_SHARDS - 1)
+        state = int(entry & _LOW) >> _SHARD_BITS
+        graph.labels[k] = int(entry >> 32)
+        graph.targets[k] = state + shift_of(graph, level, home, state, control.shard_count)
+    return 0
