@@ -12,7 +12,11 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
-from itertools import islice
+from functools import reduce
+from itertools import islice, pairwise
+from operator import or_
+
+import numpy as np
 
 from conclave.base.errors import UsageError
 from conclave.language.formula import Atom, Formula, StepAtom
@@ -28,6 +32,7 @@ from conclave.language.negation_normal_form import (
     Truth,
     normal,
 )
+from conclave.liveness.components import strong_components
 
 MOST_STATES = 5_000
 MOST_MOVES = 1_500
@@ -209,21 +214,14 @@ def _reduced(rows: list[set[Transition]], sets: int) -> tuple[tuple[Transition, 
 
 def _useful(rows: list[set[Transition]], sets: int) -> set[int]:
     """The states from which some component that meets all acceptance sets can be reached."""
-    import networkx as nx  # here: it takes long to load, and most formulas need no automaton
-
-    graph: nx.DiGraph[int] = nx.DiGraph()
-    graph.add_nodes_from(range(len(rows)))
-    graph.add_edges_from((state, t.target) for state, row in enumerate(rows) for t in row)
-    accepting: set[int] = set()
-    for component in nx.strongly_connected_components(graph):
-        inside = [t for state in component for t in rows[state] if t.target in component]
-        met = 0
-        for transition in inside:
-            met |= transition.accepts
-        if inside and met == (1 << sets) - 1:
-            accepting |= component
-    useful = set(accepting)
-    for state in accepting:
-        if state in useful:
-            useful |= nx.ancestors(graph, state)
+    offsets = np.cumsum([0, *map(len, rows)], dtype=np.int64)
+    targets = np.array([t.target for row in rows for t in row], np.uint32)
+    _, order, bounds = strong_components(offsets, targets, np.zeros(len(rows), np.int32), np.arange(len(rows)))
+    useful: set[int] = set()
+    for begin, end in pairwise(bounds.tolist()):  # successors come first
+        component = set(order[begin:end].tolist())
+        leaving = [t for state in component for t in rows[state]]
+        inside = [t.accepts for t in leaving if t.target in component]
+        if (inside and reduce(or_, inside) == (1 << sets) - 1) or any(t.target in useful for t in leaving):
+            useful |= component
     return useful
