@@ -177,8 +177,10 @@ def lost_in(model: Any, one: Counting) -> set[int]:
 def lowest_numbers(model: Any) -> dict[CounterType, int]:
     """Of each kind the lowest number that anybody can still read in the present state of a model."""
     lowest: dict[CounterType, int] = {}
-    state = model.dump()
+    state, kinds = model.dump(), {kind for one in model.counting for kind in counters_in(one.type)}
     for one in model.counting:
+        if len(lowest) == len(kinds) and not any(lowest.values()):  # none is lower
+            break
         values = [(one.type, state[one.place])]
         if one.is_by_node:
             lost = lost_in(model, one)
