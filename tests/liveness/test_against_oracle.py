@@ -4,10 +4,14 @@ from __future__ import annotations
 
 from random import Random
 
+import networkx
+import numpy as np
 import pytest
 
-from conclave.liveness import decide, loops
+from conclave.liveness import decide, loops, run_graph
 from conclave.liveness.fairness import Kind
+from conclave.liveness.graph import Graph
+from conclave.liveness.valuation import Valuation
 from tests.random_cases import cases
 
 from . import oracle
@@ -54,6 +58,38 @@ def test_loops_of_large_components(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(loops, "SMALL", 0)
     for seed in range(EXAMPLES // 2):
         compare_linear(seed, "common")
+
+
+def test_a_random_run_refutes_only_what_is_false(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(decide, "WORTH_A_GUESS", 0)
+    refuted = 0
+    for seed in range(EXAMPLES):
+        rng = Random(seed)
+        case = random_case(rng)
+        claim = KINDS["common" if seed % 2 else "any"](rng)
+        problem = decide.Problem(graph_of(case), Valuation(arrays(case.atoms), arrays(case.steps)), fairness_of(case))
+        if problem.is_refuted_by_chance(claim):
+            assert not oracle.holds(case, claim), f"seed {seed}: {claim}"
+            refuted += 1
+    assert refuted > EXAMPLES // 10
+
+
+@pytest.mark.parametrize("near", [2, 1000])
+def test_cycles_against_networkx(monkeypatch: pytest.MonkeyPatch, near: int) -> None:
+    """Label 1 is that of the steps that lead nowhere; some graphs have more edges to a state than a byte counts."""
+    monkeypatch.setattr(run_graph, "_NEAR", near)
+    answers = set()
+    for seed in range(200):
+        rng, count = Random(seed), 20
+        edges = [(rng.randrange(to), to, 0) for to in range(1, count) for _ in range(rng.choice([1, 2]))]
+        edges += [(rng.randrange(count), rng.randrange(count), 0) for _ in range(rng.randrange(4))]
+        edges += [(one, one, 1) for one in rng.sample(range(count), 3)] + [(0, 1, 0)] * rng.choice([0, 300])
+        sources, targets, labels = zip(*sorted(edges), strict=True)
+        graph = Graph.from_arrays(np.searchsorted(sources, range(count + 1)), targets, labels, [0])
+        expected = networkx.is_directed_acyclic_graph(networkx.DiGraph([edge[:2] for edge in edges if not edge[2]]))
+        assert run_graph._is_acyclic(graph, 1) == expected, seed
+        answers.add(expected)
+    assert answers == {False, True}
 
 
 def test_kinds_are_what_the_oracle_takes_them_for() -> None:

@@ -73,7 +73,7 @@ def _all_end_at_horizon(runs: RunGraph) -> bool:
     if runs.way_out is None:
         return False
     leaves = Eventually(WAY_OUT)
-    return runs.decide(leaves, runs.on_graph(leaves, Valuation({}, {}))).holds
+    return runs.holds(leaves, runs.on_graph(leaves, Valuation({}, {})))
 
 
 def _witness(runs: RunGraph, one: TemporalProperty) -> Formula | None:

@@ -16,7 +16,7 @@ from conclave.liveness.branching import Satisfaction
 from conclave.liveness.emptiness import EMPTY, Arena, FairComponents, fair_components
 from conclave.liveness.fairness import Fairness
 from conclave.liveness.graph import BoolArray, Graph, GraphArrays, Int32Array, Int64Array
-from conclave.liveness.lasso import Lasso, Path
+from conclave.liveness.lasso import Lasso, Path, random_lasso
 from conclave.liveness.lasso_check import check_lasso, check_run, observe
 from conclave.liveness.product import product
 from conclave.liveness.runs import Stages, shortened, shortest_lasso
@@ -24,6 +24,9 @@ from conclave.liveness.shapes import FormulaShape, conjuncts, shape_of
 from conclave.liveness.shortest_paths import PathTree, search
 from conclave.liveness.vacuity import empty_antecedent
 from conclave.liveness.valuation import Valuation
+
+WORTH_A_GUESS = 5_000
+"""Transitions from which on it takes longer to search all runs than to try one."""
 
 
 @dataclass(frozen=True)
@@ -108,7 +111,15 @@ class Problem:
         if isinstance(claim, Always) and is_propositional(claim.of):
             # every finite run can be continued fairly, so that reachability is enough
             return not (~self.where(claim.of) & (self.reached.depth >= 0)).any()
-        return self.counterexample(claim) is None
+        return not self.is_refuted_by_chance(claim) and self.counterexample(claim) is None
+
+    def is_refuted_by_chance(self, claim: Formula) -> bool:
+        """Whether one random run is fair and violates a formula, as it does with most that are expected to fail."""
+        lasso = random_lasso(self.graph) if self.graph.transitions >= WORTH_A_GUESS else None
+        if lasso is None:
+            return False
+        observed = observe(self.graph, lasso, claim, self.valuation, self.fairness)
+        return not check_lasso(observed, claim, self.fairness.kinds)
 
     def counterexample(self, claim: Formula) -> Lasso | None:
         """A fair run that violates a formula of linear time, confirmed; None if there is none."""

@@ -61,9 +61,7 @@ class Labels:
         self._span = 1 if messages is None else int(messages.max(initial=0)) + 1
         self.dense = messages is not None or system.labels > FEW
         if self.dense:
-            keys = used if messages is None else used.astype(np.uint64) * np.uint64(self._span) + messages
-            self._keys = np.unique(keys)
-            self.of_transitions = np.searchsorted(self._keys, keys).astype(np.uint32)
+            self._keys, self.of_transitions = _numbered(used, messages, system.labels, self._span)
             self.count = self._keys.size
         else:
             every = system.labels <= HANDFUL and all(block.count == 1 for block in system.blocks)
@@ -194,6 +192,20 @@ class Labels:
             return block.arguments
         name, of = block.message
         return (*block.arguments[:2], Argument(name, of, of.unpack(label - block.first)), *block.arguments[2:])
+
+
+def _numbered(
+    used: NDArray[np.uint32], messages: NDArray[np.uint32] | None, labels: int, span: int
+) -> tuple[NDArray[Any], NDArray[np.uint32]]:
+    """The pairs of label and message that occur, each as one number, and which of them each transition has."""
+    if messages is not None and labels * span <= min(FEW, 8 * used.size):  # a table is quicker than sorting
+        small = used * np.uint32(span) + messages.astype(np.uint32, copy=False)
+        occurring, places = _seen(small, labels * span), np.zeros(labels * span, np.uint32)
+        places[occurring] = np.arange(occurring.size)
+        return occurring, places[small]
+    keys = used if messages is None else used.astype(np.uint64) * np.uint64(span) + messages
+    found = np.unique(keys)
+    return found, np.searchsorted(found, keys).astype(np.uint32)
 
 
 def _seen(used: NDArray[np.uint32], labels: int) -> NDArray[np.int64]:

@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 from dataclasses import dataclass
+from random import Random
 
-from conclave.liveness.graph import STUTTER
+from conclave.liveness.graph import STUTTER, Graph
 
 Steps = tuple[tuple[int, int], ...]
 """Steps of a run: the label of each, and the state that it leads to."""
@@ -48,6 +49,21 @@ class Lasso:
     def stutters(self) -> bool:
         """Whether the run ends in a terminal state."""
         return self.loop[0][0] == STUTTER
+
+
+def random_lasso(graph: Graph, most: int = 200) -> Lasso | None:
+    """A random run up to the first state that it repeats, always the same; None if that takes too many steps."""
+    if not graph.initial.size:
+        return None
+    random, state = Random(0), int(graph.initial[0])
+    places, steps = {state: 0}, list[tuple[int, int]]()
+    while len(steps) < most:
+        steps.append(random.choice(list(graph.successors(state)) or [(STUTTER, state)]))
+        state = steps[-1][1]
+        if state in places:
+            return Lasso(int(graph.initial[0]), tuple(steps[: places[state]]), tuple(steps[places[state] :]))
+        places[state] = len(steps)
+    return None
 
 
 def folded(lasso: Lasso) -> Lasso:

@@ -82,6 +82,9 @@ class QuotientGraph(RunGraph):
         vacuous = empty_antecedent(claim, problem.holds) if lasso is None else None
         return Result(lasso is None, lasso, vacuous=vacuous)
 
+    def holds(self, claim: Formula, valuation: Valuation) -> bool:
+        return self.decide(claim, valuation).holds
+
     def has_moment(self, claim: Formula, valuation: Valuation) -> bool:
         self.claims.know(claim)
         if not self.claims.is_kept(claim):
@@ -158,6 +161,9 @@ class _AlikeProblem(Problem):
         if not self.runs.claims.is_kept(claim):
             raise TakesWholeGraph
         return super().holds(claim)
+
+    def is_refuted_by_chance(self, claim: Formula) -> bool:
+        return False  # a loop of representatives does not tell whether the run of the model is fair
 
     def counterexample(self, claim: Formula) -> Lasso | None:
         assert self.runs is not None

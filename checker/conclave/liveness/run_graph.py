@@ -21,10 +21,12 @@ from conclave.language.rules import Fairness as Owed
 from conclave.language.steps import Step
 from conclave.language.types import CounterType, FifoLeaf
 from conclave.liveness.components import strong_components
-from conclave.liveness.decide import Result, check
+from conclave.liveness.decide import Problem, Result, check
 from conclave.liveness.fairness import Fairness
 from conclave.liveness.graph import STUTTER, BoolArray, Graph, GraphArrays
 from conclave.liveness.horizon import OUTSIDE, WAY_OUT, up_to_horizon
+from conclave.liveness.kernel_calls import call
+from conclave.liveness.kernels_runs import peel
 from conclave.liveness.labels import Labels, heads_replaced
 from conclave.liveness.lasso import Lasso, Steps
 from conclave.liveness.moments import some_moment
@@ -40,6 +42,9 @@ if TYPE_CHECKING:
 
 BITS = 62
 """Predicates that are evaluated at once."""
+
+_NEAR = 20_000
+"""States among which a cycle is looked for first."""
 
 PER_STATE, PER_TRANSITION = 96, 8
 """Bytes that the graph and the search for components in it take."""
@@ -210,6 +215,11 @@ class RunGraph:
         on = self.resting(claim)
         return check(on.graph, claim, valuation.atoms, valuation.steps, on.fairness, room=self.room, read=self.read)
 
+    def holds(self, claim: Formula, valuation: Valuation) -> bool:
+        """The same without evidence."""
+        on = self.resting(claim)
+        return Problem(on.graph, valuation, on.fairness, self.room).holds(self.read(claim))
+
     def of_transitions(self, values: BoolArray) -> BoolArray:
         """What is said of all transitions of ``graph``, for those of the one with a way out."""
         return values if self.way_out is None else self.way_out.of_transitions(values)
@@ -225,7 +235,7 @@ class RunGraph:
     def run(self, initial: int, steps: Steps) -> tuple[State, list[Step]]:
         """A run of the graph as the model has it; whatever is no step is left out."""
         exploration, number = self.exploration, initial
-        on = self._with_way_out.get("linear", self.linear)
+        on = self._with_way_out.get("linear") or self.linear
         made = []
         for label, target in steps:
             if label != STUTTER and label < self.labels.steps:
@@ -246,12 +256,26 @@ class RunGraph:
 
 def _is_acyclic(graph: GraphArrays, first_horizon: int) -> bool:
     """Whether no run goes on forever, steps that lead nowhere aside."""
-    states = graph.offsets.size - 1
-    _, _, bounds = strong_components(graph.offsets, graph.targets, np.zeros(states, np.int32), graph.initial)
-    if bounds.size - 1 < states:
+    offsets, targets = graph.offsets, graph.targets
+    if offsets.size > 8 * _NEAR and _has_long_cycle(offsets, targets, _NEAR):  # most graphs with cycles have near ones
         return False
-    sources = np.repeat(np.arange(states, dtype=np.uint32), np.diff(graph.offsets))
-    return bool((graph.labels[sources == graph.targets] >= first_horizon).all())
+    if (idle := np.flatnonzero(graph.labels >= first_horizon)).size:
+        offsets, targets = offsets - np.searchsorted(idle, offsets), np.delete(targets, idle)
+    states = offsets.size - 1
+    region, before = np.zeros(states, np.int32), np.zeros(states, np.uint8)
+    left = call(peel, offsets, targets, region, states, before, np.empty(states, np.int32))
+    if left >= 0:
+        return left == 0
+    sources = np.repeat(np.arange(states, dtype=np.uint32), np.diff(offsets))
+    return not _has_long_cycle(offsets, targets, states) and not (sources == targets).any()
+
+
+def _has_long_cycle(offsets: NDArray[np.int64], targets: NDArray[np.uint32], first: int) -> bool:
+    """Whether there is a cycle through several of the first so many states."""
+    region = np.zeros(offsets.size - 1, np.int32)
+    region[first:] = -1
+    _, _, bounds = strong_components(offsets, targets, region, np.arange(first))
+    return bounds.size - 1 < first
 
 
 def room_beside(states: int, transitions: int, used: int, memory: int) -> int:

@@ -88,12 +88,12 @@ class WayOut:
     def of(graph: Graph, is_horizon: BoolArray, beyond: StepsBeyond, first: int) -> WayOut:
         """is_horizon: for each label whether its step leads nowhere. first: the label of the first step beyond."""
         kept = ~is_horizon[graph.labels]
-        offsets = np.concatenate([[0], np.cumsum(kept)])[graph.offsets]
+        offsets = graph.offsets - np.searchsorted(np.flatnonzero(~kept), graph.offsets)
         where = offsets[beyond.states + 1]
         targets = np.insert(graph.targets[kept], where, graph.states)
         labels = np.insert(graph.labels[kept], where, beyond.numbers + np.uint32(first))
         offsets = offsets + np.searchsorted(beyond.states, np.arange(graph.states + 1))
-        return WayOut(Graph.from_arrays([*offsets, offsets[-1]], targets, labels, graph.initial), kept, where)
+        return WayOut(Graph.from_arrays(np.append(offsets, offsets[-1]), targets, labels, graph.initial), kept, where)
 
     def of_states(self, values: BoolArray) -> BoolArray:
         """What a predicate is in all states, given what it is in those of the model."""
