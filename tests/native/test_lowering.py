@@ -11,7 +11,7 @@ from conclave.compiler.compile import compile_model
 from conclave.compiler.evaluate_expr import evaluate
 from conclave.compiler.expr import Terms
 from conclave.native import step
-from conclave.native.compiled import Native, Weights
+from conclave.native.compiled import Native
 from conclave.native.successors import successors
 from conclave.search.memory.label_kinds import Kinds
 
@@ -28,7 +28,6 @@ def test_on_random_runs(name, parameters, monkeypatch):
     system = compile_model(find_model(name)(**parameters))
     shared = Native(system, optimized=False)
     raises = [one.raises or Terms().int(0) for one in system.instances]
-    weights = Weights(shared, raises)
     monkeypatch.undo()
     written_out = replace(system, instances=tuple(replace(one, unlowered=None) for one in system.instances))
     plain, kinds = Native(written_out, optimized=False), Kinds(np.array(system.rule_start, np.uint32)).of
@@ -42,7 +41,8 @@ def test_on_random_runs(name, parameters, monkeypatch):
             assert np.array_equal(found, expected) and np.array_equal(labels, its_labels)
             values = evaluate([*(one.guard for one in system.instances), *raises], shared.layout.unpack(state))
             wanted = [value for able, value in zip(values, values[len(raises) :], strict=False) if able]
-            assert successors(weights.address, state, shared.fanout, kinds.ctypes.data)[1].tolist() == wanted
+            for native in (shared, plain):
+                assert successors(native.raising, state, shared.fanout, kinds.ctypes.data)[1].tolist() == wanted
             raised += any(wanted)
             if not len(found):
                 break

@@ -100,11 +100,13 @@ class RunGraph:
     @cached_property
     def raising(self) -> dict[CounterType, BoolArray]:
         """By kind of endless numbers: for each transition whether the lowest grows."""
+        from conclave.search.memory.state_graph import weigh
+
         exploration, kinds = self.exploration, kinds_of(self.exploration.model)
         if not kinds or self._all_runs_end:
             return {}
-        raises = [instance.raises or Terms().int(0) for instance in exploration.system.instances]
-        found = weigh_transitions(exploration, raises, self.graph.offsets)
+        search, most = exploration.search.all_in_memory, (1 << len(kinds)) - 1
+        found = weigh(search, exploration.native.raising, self.graph.offsets, most, exploration.request.threads)
         return {kind: np.asarray(found >> k & 1, np.bool_) for k, kind in enumerate(kinds)}
 
     def growing(self) -> Iterator[tuple[Fairness, list[BoolArray]]]:

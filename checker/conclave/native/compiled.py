@@ -62,6 +62,11 @@ class Native:
         return self._main.address("step")
 
     @property
+    def raising(self) -> int:
+        """The address of a function like ``step`` that tells which lowest numbers grow: see ``add_step``."""
+        return self._main.address("raising")
+
+    @property
     def is_being_compiled(self) -> bool:
         """Whether whoever asks for the address of ``step`` has to wait."""
         return self._first.is_being_made
@@ -155,12 +160,11 @@ class Weights:
     def __init__(self, native: Native, values: Sequence[Expr]) -> None:
         system = native.system
         # A step that changes nothing and whose label is the number: its label is 0, plus the number as a message code.
-        are_raises = all(one.raises in (None, value) for one, value in zip(system.instances, values, strict=True))
         weighed = [
-            replace(one, label=0, updates={}, message_code=value, unlowered=one.unlowered if are_raises else None)
+            replace(one, label=0, updates={}, message_code=value, unlowered=None)
             for one, value in zip(system.instances, values, strict=True)
         ]
         module = Module()
-        add_step(module, replace(system, instances=tuple(weighed)), native.layout, are_raises)
+        add_step(module, replace(system, instances=tuple(weighed), lowering=None), native.layout)
         self._code = MachineCode(module.text(), optimized=False)
         self.address = self._code.address("step")

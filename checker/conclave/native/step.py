@@ -27,13 +27,16 @@ CHUNK = 32
 
 _COUNTS = "{ i64, i64 }"
 
+_RAISING = 1 << 63
+"""The bit of ``skip``, which no group has, by which ``raising`` asks ``step``."""
+
 CHEAP = 10
 """Expressions in a condition that is evaluated whether or not the others hold."""
 HUGE = 300
 """A disjunction with more, such as that any step leads beyond the horizon, is evaluated only as far as needed."""
 
 
-def add_step(module: Module, system: TransitionSystem, layout: Layout, tells_raises: bool = False) -> None:
+def add_step(module: Module, system: TransitionSystem, layout: Layout) -> None:
     """Write ``int64 step(const uint64* state, uint64* out, uint32* labels, uint64 skip, const uint32* kinds)``.
 
     It writes the label of each step to ``labels``, and the successor to ``out``; the successor is left out where
@@ -41,13 +44,13 @@ def add_step(module: Module, system: TransitionSystem, layout: Layout, tells_rai
     It returns how many labels there are, and, in the upper half of the number, how many successors were left out; or
     -1 if the model is at fault in this state.
 
-    tells_raises: an instance with ``unlowered`` gets what the lowering raises in place of its label.
+    Where there are endless numbers, ``raising`` does the same, but writes ``Instance.raises`` in place of each label.
     """
     if system.lowering is not None and any(is_lowered_apart(one, layout) for one in system.instances):
         _add_lower(module, system.lowering(), layout)
     chunks = [system.instances[k : k + CHUNK] for k in range(0, len(system.instances), CHUNK)]
     for number, chunk in enumerate(chunks):
-        _Chunk(module, layout, number, tells_raises).write(chunk)
+        _Chunk(module, layout, number, system.lowering is not None).write(chunk)
     function = Function(module, "i64 @step(ptr %state, ptr %out, ptr %labels, i64 %skip, ptr %kinds)")
     made = left_out = "0"
     for number in range(len(chunks)):
@@ -67,6 +70,11 @@ def add_step(module: Module, system: TransitionSystem, layout: Layout, tells_rai
         function.start("fault")
         function.do("ret i64 -1")
     module.add(function)
+    if system.lowering is not None:
+        function = Function(module, "i64 @raising(ptr %state, ptr %out, ptr %labels, i64 %skip, ptr %kinds)")
+        made = function.value(f"call i64 @step(ptr %state, ptr %out, ptr %labels, i64 {word(_RAISING)}, ptr %kinds)")
+        function.do(f"ret i64 {made}")
+        module.add(function)
 
 
 def is_lowered_apart(instance: Instance, layout: Layout) -> bool:
@@ -96,8 +104,8 @@ class _Chunk:
     Instead of the first it returns -1 for a fault.
     """
 
-    def __init__(self, module: Module, layout: Layout, number: int, tells_raises: bool) -> None:
-        self.layout, self.tells_raises = layout, tells_raises
+    def __init__(self, module: Module, layout: Layout, number: int, may_raise: bool) -> None:
+        self.layout, self.may_raise = layout, may_raise
         self.function = Function(
             module,
             f"internal fastcc {_COUNTS} @chunk{number}(ptr noalias readonly %state, ptr noalias %out, "
@@ -196,12 +204,16 @@ class _Chunk:
             place = function.value(f"getelementptr i64, ptr {target}, i64 {number}") if number else target
             function.do(f"store i64 {value}, ptr {place}, align 8")
         label = half(instance.label)
-        raises = None if unlowered is None else function.value(f"call fastcc i64 @lower(ptr {target})")
-        if raises is not None and self.tells_raises:
-            label = function.value(f"trunc i64 {raises} to i32")
-        elif instance.message_code is not None:
+        if instance.message_code is not None:
             code = function.value(f"trunc i64 {self.translator.one(instance.message_code)} to i32")
             label = function.value(f"add i32 {code}, {label}")
+        if self.may_raise:
+            if unlowered is not None:
+                raises = function.value(f"call fastcc i64 @lower(ptr {target})")
+            else:
+                raises = "0" if instance.raises is None else self.translator.one(instance.raises)
+            is_asked, raises = function.value("icmp slt i64 %skip, 0"), function.value(f"trunc i64 {raises} to i32")
+            label = function.value(f"select i1 {is_asked}, i32 {raises}, i32 {label}")
         place = function.value(f"getelementptr i32, ptr %labels, i64 {self.made}")
         function.do(f"store i32 {label}, ptr {place}, align 4")
 
