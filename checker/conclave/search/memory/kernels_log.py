@@ -10,7 +10,7 @@ from __future__ import annotations
 from conclave.native.kernels.kernel_language import Word, export, outline
 from conclave.native.kernels.structs import MOST_SHARDS, Control, Graph, Queued, Record, Shard
 from conclave.search.memory.kernels_batch import record_size
-from conclave.search.memory.kernels_look import shift_of
+from conclave.search.memory.kernels_look import go_behind, shift_of
 from conclave.search.memory.kernels_tree import owner_of
 
 _SHARD_BITS = MOST_SHARDS.bit_length() - 1
@@ -76,4 +76,5 @@ def link_from_log(control: Control, graph: Graph, level: int, index: int, begin:
         state = int(entry & _LOW) >> _SHARD_BITS
         graph.labels[k] = int(entry >> 32)
         graph.targets[k] = state + shift_of(graph, level, home, state, control.shard_count)
+    go_behind(graph, end - begin, graph.offsets[end - begin])
     return 0

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from conclave.native.kernels.kernel_language import Longs, Word, Words, export, kernel
+from conclave.native.kernels.kernel_language import Halves, Longs, Word, Words, export, kernel
 from conclave.native.kernels.kernel_machine import call_check, call_step, load, prefetch, store, store_byte, store_half
 from conclave.native.kernels.structs import BATCH, Control, Graph, Record, Scratch
 from conclave.search.memory.kernels_batch import (
@@ -133,8 +133,8 @@ def weigh_states(
 def link(control: Control, scratch: Scratch, graph: Graph, level: int, index: int, begin: int, end: int) -> int:
     """Write the transitions of the states of a shard from ``begin`` to ``end``, which are of one level.
 
-    In the arrays of ``graph`` offsets and transitions of these states come first; the
-    offsets count from there. 0 is returned, or 1 where the steps are not those of the search.
+    They are written at the start of the arrays of ``graph``, from where offsets count, and which begin behind them
+    afterwards. 0 is returned, or 1 where the steps are not those of the search.
     """
     shards = control.shard_count
     root_size = control.tree.root_nibbles
@@ -176,7 +176,17 @@ def link(control: Control, scratch: Scratch, graph: Graph, level: int, index: in
         begin += count
         states += count
         total += made
+    go_behind(graph, states, total)
     return 0
+
+
+@kernel
+def go_behind(graph: Graph, states: int, transitions: int) -> None:
+    """Let the arrays of a graph begin behind what has been written."""
+    graph.offsets = Longs(int(graph.offsets) + 8 * (states + 1))
+    graph.targets = Halves(int(graph.targets) + 4 * transitions)
+    graph.labels = Halves(int(graph.labels) + 4 * transitions)
+    graph.room -= transitions
 
 
 @kernel

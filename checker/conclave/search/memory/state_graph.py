@@ -92,16 +92,16 @@ def build_graph(
             )
         offsets, targets, labels = room
         graph = structs.Graph.new(starts=starts, shifts=shifts)
+        graph.set(offsets=offsets, targets=targets, labels=labels, room=targets.size)
         found = []
         for part in parts:
-            graph.set(offsets=offsets, targets=targets, labels=labels, room=targets.size)
             if (
                 search.kernels.link_from_log(search.control, graph, part.level, *part.place)
                 if has_log
                 else search.kernels.link(search.control, scratch.fields, graph, part.level, *part.place)
             ):
                 raise RuntimeError("the steps of a state differ from those that the search saw")
-            ends, made = part.end - part.begin + 1, offsets[part.end - part.begin]
+            ends, made = part.end - part.begin + 1, int(offsets[part.end - part.begin])
             found.append((offsets[:ends], targets[:made], labels[:made]))
             offsets, targets, labels = offsets[ends:], targets[made:], labels[made:]
         return found
@@ -141,8 +141,9 @@ def evaluate(
     masks = np.empty(search.states if levels is None else int(search.numbering().starts[levels].sum()), np.uint64)
 
     def look(scratch: Scratch, parts: Sequence[_Part]) -> None:
+        start = masks.ctypes.data
         for one in parts:
-            target = masks.ctypes.data + 8 * one.first
+            target = start + 8 * one.first
             search.kernels.evaluate_states(search.control, scratch.fields, address, part, *one.place, target)
 
     for _ in _in_order(search, look, threads, levels):
@@ -162,9 +163,9 @@ def weigh(
     offsets = np.ascontiguousarray(offsets, np.int64)
 
     def put(scratch: Scratch, parts: Sequence[_Part]) -> None:
-        target, size = weights.ctypes.data, weights.itemsize
+        target, size, start = weights.ctypes.data, weights.itemsize, offsets.ctypes.data
         for part in parts:
-            own = offsets.ctypes.data + 8 * part.first
+            own = start + 8 * part.first
             if (
                 search.kernels.weigh_states(search.control, scratch.fields, address, *part.place, own, target, size)
                 >= 0
