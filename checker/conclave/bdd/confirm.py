@@ -4,36 +4,26 @@ from __future__ import annotations
 
 import json
 from collections.abc import Iterator, Sequence
-from dataclasses import dataclass
 from typing import Any
 
 import z3
 
-from conclave.base.deadline import GaveUp, keep_going
+from conclave.base.cores import usable_cores
 from conclave.bdd.encoding import Encoding
-from conclave.bdd.obligations import CLOSURES, Obligation, Obligations
+from conclave.bdd.obligations import Obligation, Obligations
 from conclave.bdd.proof import TITLE, Argument, Diagram, Kind, Proof, Rank
+from conclave.bdd.questions import Confirmation, ask
 from conclave.bdd.simulation import Simulation, leaves_invariant
 from conclave.bdd.subject import Subject
 from conclave.bdd.variables import Unsupported
 from conclave.language.sizes import enlarged
 from conclave.smt.certificate import Origin, header
 from conclave.smt.certificate_check import CertificateCheck
-from conclave.smt.limits import SEED, Limits
+from conclave.smt.limits import Limits
 from conclave.smt.smtlib import NotSmtLib, commands
 from conclave.smt.solvers import session
 
 _PROOF = "; proof: "
-
-
-@dataclass(frozen=True)
-class Confirmation:
-    """How far Z3 has come. refuted: the obligation that fails, if one does. stopped: why not all were asked."""
-
-    proved: int
-    count: int
-    refuted: str = ""
-    stopped: GaveUp | None = None
 
 
 class Script:
@@ -52,12 +42,12 @@ class Script:
         subject.demand_any_capacity(encoding)
         self.questions = [*simulation.questions, *own.questions]
 
-    def confirmed(self, limits: Limits) -> Confirmation:
-        """What random runs and Z3 say."""
+    def confirmed(self, limits: Limits, threads: int | None = None) -> Confirmation:
+        """What random runs and Z3 say. threads: by default, one for each core."""
         step = leaves_invariant(self.encoding, self._proof.invariant)
         if step:
             return Confirmation(0, len(self.questions), f"a random run, at {step}")
-        return _ask(self.preamble, self.questions, limits)
+        return ask(self.preamble, self.questions, limits, threads or usable_cores())
 
     def certificate(self, origin: Origin) -> str:
         """The script as text. The proof stands in it a second time, as data from which it can be made anew."""
@@ -65,33 +55,6 @@ class Script:
         data = json.dumps({**about, **_plain(self._proof)}, separators=(",", ":"))
         lines = [*header(TITLE, origin), _PROOF + data, "(set-logic QF_BV)", *self.preamble]
         return "\n".join([*lines, "; what is to be shown: unsat throughout", *_asked(self.questions), ""])
-
-
-def _ask(preamble: Sequence[str], questions: Sequence[Obligation], limits: Limits) -> Confirmation:
-    proved = 0
-    try:
-        with session():
-            parser = z3.ParserContext()
-            parser.from_string("\n".join(preamble))
-            for one in questions:
-                keep_going()
-                solver = _solver_for(one)
-                solver.add(parser.from_string("".join(f"(assert {part})" for part in one.parts)))
-                if limits.holds(solver):
-                    return Confirmation(proved, len(questions), one.name)
-                proved += 1
-    except GaveUp as problem:
-        return Confirmation(proved, len(questions), stopped=problem)
-    return Confirmation(proved, len(questions))
-
-
-def _solver_for(one: Obligation) -> Any:
-    if not one.name.startswith(CLOSURES):
-        return z3.Then("simplify", "bit-blast", "sat").solver()
-    solver = z3.SimpleSolver()
-    # To decide along the structure of the formula is to follow the paths of a diagram: four times as fast.
-    solver.set(auto_config=False, case_split=3, random_seed=SEED)
-    return solver
 
 
 def _asked(questions: Sequence[Obligation]) -> Iterator[str]:
@@ -125,7 +88,8 @@ def verify(text: str, subject: Subject, proof: Proof, limits: Limits) -> Certifi
         found = script.confirmed(limits)
         # Another version may compile a step to other terms, so the file need not say the same in the same words.
         if found.proved == found.count and given != list(commands(script.certificate(Origin("", (), "")))):
-            own = _ask([line for name, line in given if name.startswith(("declare-", "define-"))], _read(given), limits)
+            preamble = [line for name, line in given if name.startswith(("declare-", "define-"))]
+            own = ask(preamble, _read(given), limits, usable_cores())
             found = found if own.proved == own.count > 0 else own
     except (NotSmtLib, z3.Z3Exception) as problem:
         return CertificateCheck(False, f"the certificate cannot be read: {problem}")
@@ -140,13 +104,15 @@ def verify(text: str, subject: Subject, proof: Proof, limits: Limits) -> Certifi
 
 
 def _read(script: Sequence[tuple[str, str]]) -> list[Obligation]:
-    found, parts = list[Obligation](), list[str]()
+    found, parts, title = list[Obligation](), list[str](), ""
     for name, text in script:
-        if name == "assert":
+        if name == "echo":
+            title = text.partition('"')[2].rpartition('"')[0]
+        elif name == "assert":
             parts.append(text.removeprefix("(").lstrip().removeprefix("assert").removesuffix(")"))
         elif name == "check-sat":
-            found.append(Obligation(f"question {len(found) + 1} of the script", tuple(parts)))
-            parts = []
+            found.append(Obligation(f"{title} (question {len(found) + 1} of the script)".lstrip(), tuple(parts)))
+            parts, title = [], ""
     return found
 
 

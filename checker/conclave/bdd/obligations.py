@@ -99,7 +99,7 @@ class Obligations:
             if wrong is not self._terms.false:
                 yield self._excluded(f"{step.name} is no model error", [step.there, wrong])
             if step.updates:
-                leaves = (self._truth(taken), _not(self._in(self._invariant, step)))
+                leaves = (self._truth(taken), _not(self._applied(self._invariant, step)))
                 yield Obligation(f"{CLOSURES} {step.name}", (inside, *leaves))
         for step in encoding.horizon if has_no_horizon else ():
             yield self._excluded(f"{step.name} stays before the horizon", [step.there, step.guard])
@@ -118,7 +118,7 @@ class Obligations:
             trigger = self._all(map(encoding.condition, shape.trigger))
             yield Obligation(f"{name}: bad runs begin in their region", (inside, *start, *trigger, _not(there[0])))
             for step in shape.steps(encoding):
-                leaves = (*self._all([step.there, step.guard]), _not(self._in(region, step)))
+                leaves = (*self._all([step.there, step.guard]), _not(self._applied(region, step)))
                 yield Obligation(f"{CLOSURES} {step.name} in a region of {name}", (inside, *there, *within, *leaves))
         yield Obligation(f"{name}: no bad run ends", (inside, *there, *self._all(shape.end(encoding))))
         lasting = () if argument.is_general else (*there, *within, *self._all(map(encoding.condition, shape.lasting)))
@@ -185,6 +185,11 @@ class Obligations:
 
     def _in(self, states: Diagram, after: Step | None = None) -> str:
         """That the state is in a set, or that it is after a step."""
+        text = self._applied(states, after)
+        return text if states.root < 2 else self._defined(text, "Bool", lambda: text)
+
+    def _applied(self, states: Diagram, after: Step | None) -> str:
+        """The same without a name, for one question: a solver keeps what has a name, and this is a whole diagram."""
         if states.root < 2:
             return "true" if states.root else "false"
         if id(states) not in self._sets:
@@ -193,8 +198,7 @@ class Obligations:
             parameters = " ".join(f"({_name(one)} {_sort(one)})" for one in read)
             self._definitions.append(f"(define-fun {name} ({parameters}) Bool\n{self._formula(states)})")
         name, read = self._sets[id(states)]
-        text = f"({name} {' '.join(self._value(one, after) for one in read)})"
-        return self._defined(text, "Bool", lambda: text)
+        return f"({name} {' '.join(self._value(one, after) for one in read)})"
 
     def _formula(self, states: Diagram) -> str:
         """A diagram as nested ``let``, one for all nodes of the same height."""

@@ -25,13 +25,15 @@ from conclave.runs.interpreter import Interpreter
 from conclave.smt import numbers, queue_slots
 from conclave.smt.numbers import Number, Term
 from conclave.smt.queue_slots import Queue
-from conclave.smt.smtlib import sort_of
+from conclave.smt.smtlib import sort_of, text_of
 from conclave.smt.state_conditions import equals
 from conclave.smt.translate import Translator
 from conclave.smt.variables import state_vector
 
 RANDOM_STEPS, LONGEST_RUN = 120, 60
 """Steps of all random runs together, and of one."""
+SIMULATES = "the encoding has"
+"""How the names of these obligations begin."""
 
 
 class Simulation(dict[int, Any]):
@@ -119,7 +121,7 @@ class Simulation(dict[int, Any]):
     def _obligation(self, name: str, cells: frozenset[int], claim: Term) -> Obligation:
         keep_going()
         typed = [self._is_typed(cell) for cell in sorted(cells) if cell in self._state.values]
-        return Obligation(f"the encoding has {name}", (*typed, f"(not {claim.sexpr()})"))
+        return Obligation(f"{SIMULATES} {name}", (*typed, f"(not {text_of(claim)})"))
 
     def _of_start(self) -> Obligation:
         start, truth = self._encoding.system.start, self._model.truth

@@ -8,8 +8,9 @@ from pathlib import Path
 
 from conclave.base.deadline import GaveUp, Interrupted, until
 from conclave.base.errors import ModelMistake, UsageError
-from conclave.bdd.confirm import Confirmation, Script, proof_in, verify
+from conclave.bdd.confirm import Script, proof_in, verify
 from conclave.bdd.prover import BYTES_PER_NODE, Proved, Prover, Refuted
+from conclave.bdd.questions import Confirmation
 from conclave.bdd.subject import Subject, room_for, subject_of
 from conclave.bdd.variables import Unsupported
 from conclave.checking.certificates import put_certificate
@@ -142,7 +143,8 @@ class DiagramRun:
         names += found.proof.arguments
         self._tell(CONFIRMS, 0)
         script = Script(subject, found.proof)
-        seen = script.confirmed(Limits(CONFIRMATION if left is None else 0.9 * left, memory=self._request.memory >> 20))
+        limits = Limits(CONFIRMATION if left is None else 0.9 * left, memory=self._request.memory >> 20)
+        seen = script.confirmed(limits, self._request.threads)
         if seen.refuted:
             prover.why |= dict.fromkeys(names, f"a proof was found, but it fails when it is checked: {seen.refuted}")
             return []

@@ -5,9 +5,12 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
+import z3
+
 from conclave.smt.numbers import Term
 
 _TOKEN = re.compile(r"""\s+|;[^\n]*|\||"|\(|\)|[^\s;|"()]+""")
+_SHARED = re.compile(r"(?<=[( ])[$?]x\d+(?=[ )])")
 
 
 class NotSmtLib(Exception):
@@ -89,3 +92,12 @@ def symbol(name: str) -> str:
 def sort_of(term: Term) -> str:
     """The sort of a Boolean or bit-vector constant."""
     return str(term.sort().sexpr())
+
+
+def text_of(formula: Term) -> str:
+    """A large formula as text. ``sexpr`` lays it out for people, which takes thirty times as long."""
+    script = z3.Z3_benchmark_to_smtlib_string(formula.ctx.ref(), "", "", "", "", 0, None, formula.as_ast())
+    asserted = str(script).partition("\n(assert")[2].rpartition("(check-sat)")[0].strip()
+    names: dict[str, str] = {}  # Z3 numbers shared terms by all that it has ever made
+    text = _SHARED.sub(lambda found: names.setdefault(found[0], f"a!{len(names)}"), asserted.removesuffix(")"))
+    return text or "true"  # of "true", nothing is asserted
