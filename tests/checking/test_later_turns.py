@@ -2,6 +2,11 @@
 
 from __future__ import annotations
 
+import math
+import subprocess
+import sys
+from dataclasses import replace
+
 import pytest
 
 from conclave import Map, Model, Network, Range, eventually, invariant, receive, rule, temporal, when
@@ -10,6 +15,9 @@ from conclave.checking import companion, later_turns
 from conclave.checking.engine import ask
 from conclave.checking.engines import auto
 from conclave.checking.find_model import find_model
+from conclave.checking.suites.worker_results import to_bytes
+from conclave.models.randomized import Randomized
+from conclave.runs.progress import Progress
 from conclave.runs.request import Request
 from conclave.runs.verdict import Outcome
 
@@ -72,3 +80,76 @@ def test_it_stops_if_what_is_left_needs_more_states_than_will_fit(monkeypatch) -
     run = ask(request([]), "auto")
     assert run.verdict("ends").outcome is Outcome.HOLDS
     assert run.verdict("no model error").reason == auto.TOO_MANY
+
+
+class StandIn:
+    """A companion without a process."""
+
+    def __init__(self, request, engine, memory, hear, is_eager) -> None:
+        self.engine, self.progress, self.has_ended = engine, None, False
+
+    def stop(self) -> None:
+        self.has_ended = True
+
+
+def at_work(monkeypatch, states: float, bytes_each: float, promising: range) -> dict[int, set[str]]:
+    """Who works in each second beside an explorer that will have so many states."""
+    made, clock, seen = [], [0], {}
+    monkeypatch.setattr(later_turns, "Companion", lambda *a, **k: made.append(StandIn(*a, **k)) or made[-1])
+    monkeypatch.setattr(Deadline, "elapsed", property(lambda self: clock[0]))
+    monkeypatch.setattr(later_turns.Forecast, "states", states)
+    turns = later_turns.LaterTurns(request([]), print)
+    for clock[0] in range(1, 60):
+        progress = Progress("", 10**6, 0, 0, 0, int(bytes_each * 10**6), 0, 0, clock[0])
+        for one in made:
+            one.progress = replace(progress, doing="sets", is_promising=clock[0] in promising)
+        turns.watch(progress)
+        explorer = set() if turns.go_first(progress) else {"explorer"}
+        seen[clock[0]] = explorer | {one.engine for one in made if not one.has_ended}
+    return seen
+
+
+@pytest.mark.parametrize(("states", "bytes_each"), [(5e7, 12), (1e9, 0.3)])
+def test_diagrams_that_promise_nothing_give_way_to_an_explorer_that_will_fit(states, bytes_each, monkeypatch) -> None:
+    seen = at_work(monkeypatch, states, bytes_each, range(0))
+    assert seen[3] == {"explorer", "bdd"}
+    assert seen[10] == seen[40] == {"explorer"}
+    assert seen[50] == {"explorer", "bdd", "simulate"}
+
+
+def test_all_work_if_the_states_will_not_fit(monkeypatch) -> None:
+    assert at_work(monkeypatch, 1e9, 12, range(0))[10] == {"explorer", "bdd", "simulate"}
+
+
+def test_the_explorer_waits_while_diagrams_are_promising(monkeypatch) -> None:
+    seen = at_work(monkeypatch, 5e7, 12, range(4, 20))
+    assert (seen[15], seen[21], seen[30]) == ({"bdd"}, {"explorer", "bdd"}, {"explorer"})
+
+
+def test_no_graph_is_built_for_properties_that_others_have_refuted(monkeypatch) -> None:
+    monkeypatch.setattr(later_turns, "FAR", math.inf)
+    asked = Request(Randomized(n=3, crashes=1), "randomized", ["uniqueness", "termination"], 2 << 30, Deadline(100))
+    refuted = ask(replace(asked, properties=["termination"]), "bmc").verdict("termination")
+    both = auto.SideBySide(asked)
+    both._companion.stop()
+    both._hear(companion.Found("termination", refuted.outcome, to_bytes(refuted)))
+    progress = Progress("", 100, 0, 0, 0, 0, 1 << 30, 0, 0)
+    both._watch(progress)
+    assert both._explored.deadline.left > 0
+    both._watch(replace(progress, has_all_states=True))
+    assert both._explored.deadline.left == 0
+
+
+@pytest.mark.skipif(sys.platform != "linux", reason="elsewhere, threads have the priority of their process")
+def test_a_companion_gives_way_in_the_thread_of_its_solver() -> None:
+    program = """
+import os, signal
+from concurrent.futures import ThreadPoolExecutor
+from conclave.checking.companion import _give_way_later
+solver = ThreadPoolExecutor(1)
+solver.submit(int).result()
+_give_way_later()
+signal.raise_signal(signal.SIGXCPU)
+print(solver.submit(os.nice, 0).result())
+"""
+    assert subprocess.check_output([sys.executable, "-c", program], text=True) == "19\n"

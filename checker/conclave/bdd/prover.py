@@ -23,7 +23,9 @@ from conclave.language.steps import Step
 BYTES_PER_NODE = 40
 """Of OxiDD: a node, and its share of the tables."""
 HEAD_START = 1_000_000_000
-"""Work, in nodes visited, that sets do alone: about a minute. One step of the exact encoding may take as long."""
+"""Work, in nodes visited, that compact sets do alone: about a minute. One exact step may take as long."""
+BULKY = 8
+"""The work of sets counts so many times while their diagram is not compact."""
 POSTPONED = 300_000_000
 """Work that sets may do before lossy sets, which prove less, go on."""
 GLANCE, GLANCE_NODES = 15_000_000, 1 << 22
@@ -32,6 +34,8 @@ EXACT_SHARE = 4
 """Beside sets, the exact encoding gets one part in so many of their work."""
 FIRST_LOOK = 20_000
 """Work after which an attempt is first asked whether it can still prove anything; then whenever that has doubled."""
+WEIGHINGS = 8
+"""Whether its diagram is compact is asked whenever its work has grown by one part in so many."""
 
 FULL_LINK = "no step goes wrong if links have no capacity; whether one can be full is not checked"
 
@@ -66,6 +70,8 @@ class _Turn:
     attempt: Attempt | None = None
     search: Iterator[None] | None = None
     look_at: int = FIRST_LOOK
+    weigh_at: int = 0
+    is_compact: bool = False
     ruled_out: set[str] = field(default_factory=set)
 
     @property
@@ -84,11 +90,12 @@ class _Turn:
 class Prover:
     """Proves or refutes what is ``open``. The caller takes from there what it accepts; ``why`` tells of the rest.
 
-    memory: bytes. tell: is told whether sets are still tried, and the nodes of all diagrams.
+    memory: bytes. tell: is told whether sets are still tried, whether the diagram at hand is
+    compact, and the nodes of all.
     """
 
     def __init__(
-        self, subjects: Sequence[Subject], names: Sequence[str], memory: int, tell: Callable[[bool, int], None]
+        self, subjects: Sequence[Subject], names: Sequence[str], memory: int, tell: Callable[[bool, bool, int], None]
     ):
         self.open, self.why = list(names), dict[str, str]()
         self._tell = tell
@@ -137,7 +144,7 @@ class Prover:
             return turn.waits + turn.work * EXACT_SHARE
         sets = (one for one in self._turns if one.subject is turn.subject and not one.is_lossy)
         proves_less = turn.is_lossy and any(len(self._wanted(one)) > len(self._wanted(turn)) for one in sets)
-        return turn.work + (POSTPONED if proves_less else 0)
+        return turn.work * (1 if turn.is_compact else BULKY) + (POSTPONED if proves_less else 0)
 
     def _rule_out(self, turn: _Turn, names: Sequence[str], why: str) -> None:
         turn.ruled_out.update(names)
@@ -147,9 +154,9 @@ class Prover:
 
     def _take(self, turn: _Turn) -> Iterator[Proved | Refuted]:
         def tell() -> None:
-            managers = (one.attempt.search.diagrams.manager for one in self._turns if one.attempt is not None)
-            has_sets = any(one.has_sets and one.attempt is not None for one in self._turns)
-            self._tell(has_sets, sum(manager.approx_num_inner_nodes() for manager in managers))
+            begun = [(one, one.attempt.search.diagrams.manager) for one in self._turns if one.attempt is not None]
+            has_sets = any(one.has_sets for one, _ in begun)
+            self._tell(has_sets, turn.is_compact, sum(manager.approx_num_inner_nodes() for _, manager in begun))
 
         if turn.attempt is None or turn.search is None:
             is_glance = all(self.why.get(name) == FULL_LINK for name in self._wanted(turn))
@@ -157,6 +164,8 @@ class Prover:
             turn.attempt = Attempt(Encoding(turn.subject.system, turn.has_sets), turn.is_lossy, nodes, tell)
             turn.search = turn.attempt.search.search()
         is_complete = next(turn.search, True)
+        if turn.work > turn.weigh_at:
+            turn.weigh_at, turn.is_compact = turn.work + turn.work // WEIGHINGS, turn.attempt.search.is_compact()
         due = self._due(turn)
         tell()
         if is_complete or turn.work > turn.look_at:

@@ -19,6 +19,11 @@ FIRST_CHOICE, LAST_CHOICE = 1_000, 20_000
 """Nodes at which the order is chosen first, and beyond which it is kept: a copy takes Python a call for each node."""
 NEW_NODE = 4
 """To make a node is so much more work than to visit one."""
+COMPACT_NODES, COMPACT_STATES = 200_000, 1_000
+"""A diagram is compact with fewer nodes than the first, and more states for each than the second.
+
+The searches of Bully and Ring stay compact until they end. Those of Lamport's, Paxos and ZooKeeper never are.
+"""
 
 
 class Reachable:
@@ -40,6 +45,14 @@ class Reachable:
         """The initial states."""
         diagrams = self.diagrams
         return diagrams.where(diagrams.true, self.encoding.initial()).exists(diagrams.inputs())
+
+    def is_compact(self) -> bool:
+        """Whether the diagram is small, and far smaller than a list of its states."""
+        if self.size >= COMPACT_NODES:
+            return False
+        bits = self.diagrams.manager.num_vars()
+        unused = bits - sum(one.width for one in self.encoding.state)
+        return self.states.sat_count(bits) >> unused > COMPACT_STATES * self.size
 
     def relation(self, step: Step, is_lossy: bool = False) -> Relation:
         """A step, as far as it sends known messages."""

@@ -37,6 +37,7 @@ EAGER = 15
 """Seconds of processor time after which the companion gives way to the first engine: most is found by then."""
 LEAST_MEMORY = 256 << 20
 """Bytes: with less, it is not worth while to begin."""
+_NICEST = 19
 
 
 def has_room() -> bool:
@@ -56,14 +57,14 @@ class Found:
 class Companion:
     """Asks an engine what another one is being asked. ``hear`` is told of each answer, in a thread.
 
-    memory: bytes that its process may take. is_eager: it begins at once, and never gives way. doing, left_out: as in
-    its last ``Progress``.
+    memory: bytes that its process may take. is_eager: it begins at once, and never gives way. progress: the last
+    that it has told.
     """
 
     def __init__(
         self, request: Request, engine: str, memory: int, hear: Callable[[Found], None], is_eager: bool = False
     ) -> None:
-        self.doing, self.left_out = "", frozenset[str]()
+        self.progress: Progress | None = None
         self._is_eager = is_eager
         self._request = request
         self._engine = engine
@@ -95,7 +96,7 @@ class Companion:
                     if isinstance(said, Found):
                         self._hear(said)
                     else:
-                        self.doing, self.left_out = said.doing, said.left_out
+                        self.progress = said
 
     @property
     def has_ended(self) -> bool:
@@ -215,7 +216,10 @@ def _give_way_later() -> None:
     _, most = resource.getrlimit(resource.RLIMIT_CPU)
 
     def give_way(number: int, frame: object) -> None:
-        os.nice(19)
+        os.nice(_NICEST)
+        for thread in threading.enumerate() if sys.platform == "linux" else ():  # there, each has its own priority
+            with suppress(ProcessLookupError):
+                os.setpriority(os.PRIO_PROCESS, thread.native_id or 0, _NICEST)
         resource.setrlimit(resource.RLIMIT_CPU, (most, most))
 
     signal.signal(signal.SIGXCPU, give_way)

@@ -37,7 +37,7 @@ from conclave.smt.certificate_check import CertificateCheck
 from conclave.smt.limits import Limits
 from conclave.smt.smtlib import NotSmtLib
 
-CONFIRMATION = 60.0
+CONFIRMATION = 90.0
 """Seconds that Z3 has to confirm a proof, unless ``--seconds`` says how much time there is."""
 _PAUSE = 0.2
 """Seconds between two words of progress."""
@@ -71,7 +71,7 @@ class DiagramRun:
         left_out = {**request.chosen.left_out, **left_out_of(request.chosen.states, subjects[-1].system)}
         self._left_out = frozenset(left_out)
         names = [name for name, one in self._asked.items() if name not in left_out and getattr(one, "is_plain", True)]
-        prover = Prover(subjects, names, request.memory, lambda sets, n: self._tell(WITH_SETS if sets else EXACTLY, n))
+        prover = Prover(subjects, names, request.memory, self._searches)
         try:
             with until(request.deadline):
                 for found in prover.findings():
@@ -118,14 +118,17 @@ class DiagramRun:
         if self._request.tell is not None:
             self._request.tell(verdict)
 
-    def _tell(self, doing: str, nodes: int) -> None:
+    def _searches(self, has_sets: bool, is_compact: bool, nodes: int) -> None:
+        self._tell(WITH_SETS if has_sets else EXACTLY, is_compact, nodes)
+
+    def _tell(self, doing: str, is_promising: bool, nodes: int) -> None:
         request = self._request
         if request.watcher is not None and (doing != self._doing or request.deadline.elapsed > self._told_at + _PAUSE):
             self._doing, self._told_at = doing, request.deadline.elapsed
             seconds = self._told_at
             memory = nodes * BYTES_PER_NODE
             progress = Progress(request.title, 0, 0, 0, 0, memory, request.memory, 0, seconds, doing=doing)
-            request.watcher(replace(progress, left_out=self._left_out))
+            request.watcher(replace(progress, left_out=self._left_out, is_promising=is_promising))
 
     def _refuted(self, found: Refuted) -> list[Verdict]:
         trace = replay(self._request.model, found.initial, found.steps)
@@ -141,7 +144,7 @@ class DiagramRun:
         subject, left = found.subject, self._request.deadline.left
         names = [one.name for one in self._errors if one.name in prover.open and not subject.may_overflow]
         names += found.proof.arguments
-        self._tell(CONFIRMS, 0)
+        self._tell(CONFIRMS, True, 0)
         script = Script(subject, found.proof)
         limits = Limits(CONFIRMATION if left is None else 0.9 * left, memory=self._request.memory >> 20)
         seen = script.confirmed(limits, self._request.threads)

@@ -301,7 +301,8 @@ def _reporter(exploration: Exploration, watcher: Watcher) -> Callable[[int, int]
         used = search.memory + PER_TRANSITION * transitions
         left = search.states - states
         title = f"{request.title}, all runs"
-        watcher(Progress(title, states, transitions, search.depth, left, used, request.memory, rate, seconds))
+        progress = Progress(title, states, transitions, search.depth, left, used, request.memory, rate, seconds)
+        watcher(replace(progress, has_all_states=True))
 
     return report
 

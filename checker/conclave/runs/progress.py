@@ -28,10 +28,14 @@ class Progress:
     seconds: float
     makes_room: bool = False
     violated: tuple[str, ...] = ()
+    has_all_states: bool = False
+    """Whether the search has ended, and this is about the graph of its states."""
     doing: str = ""
     """What an engine is at that counts no states."""
     left_out: frozenset[str] = frozenset()
     """The properties that it has found not to be asked of this configuration."""
+    is_promising: bool = False
+    """Whether it will probably end with a proof."""
 
 
 Watcher = Callable[[Progress], None]

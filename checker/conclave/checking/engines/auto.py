@@ -85,6 +85,7 @@ class SideBySide:
         self._request = request
         self._explored = replace(request, deadline=deadline, watcher=self._watch)
         self._near: tuple[str, ...] = ()
+        self._has_all_states = False
         self._found: list[Found] = []
         self._deep: list[Verdict | None] = []
         self._why_ended = ENDED
@@ -120,7 +121,8 @@ class SideBySide:
         """The explorer says how far it is."""
         if progress.memory > progress.limit - self._memory:
             self._companion.stop()
-        self._near = progress.violated
+        self._near = progress.violated or self._near
+        self._has_all_states |= progress.has_all_states
         self._pass_on(progress)
         while self._later.go_first(progress) and self._explored.deadline.left != 0:
             time.sleep(_LOOK)
@@ -147,6 +149,8 @@ class SideBySide:
         if asked <= {*self._near}:
             return  # the explorer ends by itself, when it knows the clearest counterexample
         left = asked - found.keys() - {*self._near} - self._later.left_out
+        if self._has_all_states:
+            left &= {one.name for one, _ in chosen.temporal}
         of_runs = {one.name for one, _ in chosen.temporal} if self._later.are_over else set()
         needs_all = bool(found or of_runs) and left <= {NO_MODEL_ERROR.name, *of_runs} and self._later.will_not_fit()
         if is_wrong or not left or needs_all:
