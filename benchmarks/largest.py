@@ -11,17 +11,19 @@ import json
 import shutil
 import sys
 import tempfile
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass
+from itertools import takewhile
 from pathlib import Path
 
-from benchmarks import chang_roberts
+from benchmarks import chang_roberts, page
 from benchmarks.bully import Bully
 from benchmarks.process import Failed, run
 from benchmarks.ring import Ring
 
 GIGABYTES = 4
 PROPERTIES = ("uniqueness", "termination", "recovery")
+_TIMED_OUT = 124
 
 
 @dataclass(frozen=True)
@@ -30,7 +32,7 @@ class Line:
 
     name: str
     words: Callable[[int], list[str]]
-    sizes: Iterable[int] = range(3, 10)
+    sizes: Sequence[int] = range(3, 10)
     promela: Callable[[int], str] | None = None
     properties: tuple[str, ...] = PROPERTIES
 
@@ -43,19 +45,21 @@ def _in_one_order(crashes: int) -> Callable[[int], list[str]]:
     return lambda n: [*chang_roberts.conclave(chang_roberts.one_order(n))[:3], f"crashes={crashes}"]
 
 
-_RINGS = (13, 16, 19, 25, 31, 40)
+_RINGS = (13, 19, 25, 31, 40, 50)
 LINES = [
-    Line("Bully", _crashing("bully"), promela=lambda n: Bully(n, 1, 0, False, 2**n + n).promela()),
+    Line("Bully", _crashing("bully"), promela=lambda n: Bully(n, 1, 0, False, 2**n + n).promela(per_node=True)),
     Line(
-        "Ring, time-outs", _crashing("ring", "time_outs=true"), promela=lambda n: Ring(n, 1, 0, False, n * n).promela()
+        "Ring with time-outs",
+        _crashing("ring", "time_outs=true"),
+        promela=lambda n: Ring(n, 1, 0, False, n * n).promela(per_node=True),
     ),
     Line("Lamport's", _crashing("lamport")),
     Line("Chang and Roberts, one order", _in_one_order(1), _RINGS),
     Line(
-        "the same, no crash",
+        "the same without a crash",
         _in_one_order(0),
         _RINGS,
-        lambda n: chang_roberts.promela(chang_roberts.one_order(n)),
+        lambda n: chang_roberts.promela(chang_roberts.one_order(n), per_node=True),
         PROPERTIES[:2],
     ),
     Line("Randomized", _crashing("randomized")),
@@ -65,21 +69,22 @@ LINES = [
 ]
 
 
-def decided(line: Line, seconds: int) -> Iterator[str]:
-    """For each number of nodes that Conclave decides, the cells of a row."""
+def decided(line: Line, n: int, seconds: int) -> tuple[str, ...]:
+    """The cells of a row; none unless Conclave decides all properties."""
     asked = [word for name in line.properties for word in ("--property", name)]
     limits = ["--seconds", str(seconds), "--memory", f"{GIGABYTES}G", "--json"]
-    for n in line.sizes:
-        done = run([sys.executable, "-m", "conclave", "run", *line.words(n), *asked, *limits], Path.cwd(), (0, 1))
-        found = json.JSONDecoder().raw_decode(done.text, done.text.index("{"))[0]["properties"]
-        verdicts = {name: found[name] for name in line.properties}
-        if any(one["verdict"] not in ("holds", "violated") for one in verdicts.values()):
-            return
-        engines = ", ".join(sorted({one["engine"] for one in verdicts.values()}))
-        if any("not wholly confirmed" in one["scope"] for one in verdicts.values()):
-            engines += " (Z3 did not finish)"
-        violated = ", ".join(name for name, one in verdicts.items() if one["verdict"] == "violated")
-        yield f"{n} | {engines} | {violated or 'none'} | {done.seconds:.0f} s"
+    done = run([sys.executable, "-m", "conclave", "run", *line.words(n), *asked, *limits], Path.cwd(), (0, 1))
+    found = json.JSONDecoder().raw_decode(done.text, done.text.index("{"))[0]["properties"]
+    verdicts = {name: found[name] for name in line.properties}
+    said = ", ".join(f"{name} {one['verdict']}" for name, one in verdicts.items())
+    print(f"{line.name}, n={n}, {page.seconds(done.seconds)}: {said}", file=sys.stderr, flush=True)
+    if any(one["verdict"] not in ("holds", "violated") for one in verdicts.values()):
+        return ()
+    engines = ", ".join(sorted({f"`{one['engine']}`" for one in verdicts.values()}))
+    if any("not wholly confirmed" in one["scope"] for one in verdicts.values()):
+        engines += ", not wholly confirmed"
+    violated = ", ".join(name for name, one in verdicts.items() if one["verdict"] == "violated")
+    return str(n), engines, violated or "none", page.seconds(done.seconds)
 
 
 def spin_finishes(promela: str, seconds: int) -> bool:
@@ -87,14 +92,20 @@ def spin_finishes(promela: str, seconds: int) -> bool:
     with tempfile.TemporaryDirectory() as folder:
         where = Path(folder)
         (where / "model.pml").write_text(promela)
-        try:
-            run(["spin", "-a", "model.pml"], where)
-            flags = ["-O2", "-DSAFETY", "-DVECTORSZ=4096", f"-DMEMLIM={GIGABYTES << 10}"]
-            run(["gcc", *flags, "-o", "pan", "pan.c"], where)
-            text = run(["timeout", str(seconds), "./pan", "-m1000000", "-w26"], where).text
-        except Failed:
-            return False
-    return "errors: 0" in text and "Search not completed" not in text and "too small" not in text
+        run(["spin", "-a", "model.pml"], where)
+        flags = ["-O2", "-DSAFETY", "-DCOLLAPSE", "-DVECTORSZ=4096", f"-DMEMLIM={GIGABYTES << 10}"]
+        run(["gcc", *flags, "-o", "pan", "pan.c"], where)
+        text = run(["timeout", str(seconds), "./pan", "-m1000000", "-w26"], where, (0, 1, _TIMED_OUT)).text
+    if "too small" in text or ("errors:" in text and "errors: 0" not in text):
+        raise Failed(f"SPIN stopped for another reason than time or memory:\n{text[:2000]}")
+    return "errors: 0" in text and "Search not completed" not in text
+
+
+def _largest_for_spin(line: Line, seconds: int) -> str:
+    promela = line.promela
+    if promela is None or not shutil.which("spin"):
+        return "–"
+    return str(max(takewhile(lambda n: spin_finishes(promela(n), seconds), line.sizes), default="none"))
 
 
 def main() -> None:
@@ -103,14 +114,10 @@ def main() -> None:
     parser.add_argument("--only", default="", metavar="TEXT", help="the lines whose names have this text")
     parser.add_argument("--seconds", type=int, default=60, help="for one configuration (default: 60)")
     chosen = parser.parse_args()
-    print("| algorithm | nodes | engine | violated | time | SPIN, safety |\n| --- | ---: | --- | --- | ---: | ---: |")
+    print(f"{page.machine()}\n\n{page.head('algorithm', 'nodes', 'engine', 'violated', 'time', 'SPIN: nodes')}")
     for line in (one for one in LINES if chosen.only in one.name):
-        rows, most = ["– | | |", *decided(line, chosen.seconds)], ""
-        for n in line.sizes if line.promela is not None and shutil.which("spin") else ():
-            if line.promela is None or not spin_finishes(line.promela(n), chosen.seconds):
-                break
-            most = str(n)
-        print(f"| {line.name} | {rows[-1]} | {most} |", flush=True)
+        rows = [("none", "", "", ""), *takewhile(bool, (decided(line, n, chosen.seconds) for n in line.sizes))]
+        print(page.row(line.name, *rows[-1], _largest_for_spin(line, chosen.seconds)), flush=True)
 
 
 if __name__ == "__main__":

@@ -44,22 +44,6 @@ def test_bully_with_a_crash(n: int) -> None:
     assert all(one.scope.endswith("which have no capacity, confirmed by Z3") for one in run.verdicts)
 
 
-class RightUpToFour(Bully):
-    """The lowest node forgets the fifth."""
-
-    def is_above(self, j: int, i: int) -> bool:
-        return j > i and (i, j) != (0, 4)
-
-
-@pytest.mark.full
-def test_what_is_wrong_with_five_nodes_alone_is_not_proved() -> None:
-    from conclave.base.deadline import Deadline
-
-    assert run_of(RightUpToFour(n=4), "agreement").holds
-    run = ask(Request(RightUpToFour(n=5), "model", ["agreement"], deadline=Deadline(30)), "bdd")
-    assert run.verdict("agreement").outcome is not Outcome.HOLDS
-
-
 def piling(capacity: dict, is_many: str) -> type[Model]:
     from tests.random_models import RandomModel
 

@@ -23,6 +23,7 @@ from conclave.base.cores import usable_cores
 from conclave.base.deadline import Deadline
 from conclave.base.errors import ConclaveError
 from conclave.base.parent import end_with_parent
+from conclave.base.waiting import LOOK
 from conclave.checking.engine import ask
 from conclave.checking.find_model import loaded_from, models_in_file
 from conclave.language.model import Model
@@ -57,13 +58,20 @@ class Found:
 class Companion:
     """Asks an engine what another one is being asked. ``hear`` is told of each answer, in a thread.
 
-    memory: bytes that its process may take. is_eager: it begins at once, and never gives way. progress: the last
-    that it has told.
+    memory: bytes that its process may take. is_eager: it begins at once, and never gives way. may_wait: whether
+    to put off its start. progress: the last that it has told.
     """
 
     def __init__(
-        self, request: Request, engine: str, memory: int, hear: Callable[[Found], None], is_eager: bool = False
+        self,
+        request: Request,
+        engine: str,
+        memory: int,
+        hear: Callable[[Found], None],
+        is_eager: bool = False,
+        may_wait: Callable[[], bool] = lambda: False,
     ) -> None:
+        self._may_wait = may_wait
         self.progress: Progress | None = None
         self._is_eager = is_eager
         self._request = request
@@ -79,6 +87,9 @@ class Companion:
     def _listen(self) -> None:
         if self._is_over.wait(0 if self._is_eager else HEAD_START):
             return
+        while self._may_wait():
+            if self._is_over.wait(LOOK):
+                return
         question = question_of(self._request, self._engine, self._memory, self._is_eager)
         if question is None:
             return

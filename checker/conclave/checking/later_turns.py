@@ -19,6 +19,8 @@ from conclave.runs.request import Request
 RANDOM = "simulate"
 FAR = 3
 """The explorer is far from its end if it will probably find so many times the states that it has."""
+SOON = 10.0
+"""Seconds for which a forecast is believed that it is near its end."""
 LONG = 30.0
 """Seconds after which the explorer counts as far from its end, whatever the forecast is."""
 TRIAL = 5.0
@@ -36,6 +38,7 @@ BYTES = 25
 class LaterTurns:
     """Starts these engines beside an explorer that says how far it is. hear: is told of each answer, in a thread.
 
+    is_near_its_end: of the explorer, by the forecast.
     left_out: the properties that have turned out not to be asked of this configuration.
     """
 
@@ -45,6 +48,7 @@ class LaterTurns:
         self._diagrams: Companion | None = None
         self._random: Companion | None = None
         self._bytes: float = BYTES
+        self.is_near_its_end = False
         self._is_put_off, self._promised_at = False, 0.0
         self.left_out = frozenset[str]()
 
@@ -55,6 +59,7 @@ class LaterTurns:
             self._forecast.note(progress)
             # Up to symmetry, most states take no memory.
             self._bytes = min(BYTES, 2 * progress.memory / progress.states)
+            self.is_near_its_end = progress.seconds < SOON and 0 < self._forecast.states <= FAR * progress.states
         if self._begun is None:
             is_time = progress.seconds > HEAD_START or progress.memory > memory // 4
             if not (is_time and self._forecast.states > FAR * progress.states) and progress.seconds < LONG:

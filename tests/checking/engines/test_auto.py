@@ -131,7 +131,7 @@ def says(outcome: Outcome) -> Callable[..., object]:
     """A companion that says this of uniqueness, at once, and shows a run of no step."""
 
     class Hasty:
-        def __init__(self, request: Request, engine: str, memory: int, hear: Callable[[Found], None]) -> None:
+        def __init__(self, request: Request, engine: str, memory: int, hear: Callable[[Found], None], **_) -> None:
             self.request = request
             hear(Found("uniqueness", outcome, b""))
 

@@ -91,7 +91,9 @@ class SideBySide:
         self._why_ended = ENDED
         self._later = LaterTurns(request, self._hear)
         self._memory = request.memory // SHARE
-        self._companion = Companion(_with_proofs(request), BOUNDED, self._memory, self._hear)
+        self._companion = Companion(
+            _with_proofs(request), BOUNDED, self._memory, self._hear, may_wait=lambda: self._later.is_near_its_end
+        )
 
     def answer(self, explorer: Engine) -> Run:
         """What they have found out."""
@@ -119,7 +121,7 @@ class SideBySide:
 
     def _watch(self, progress: Progress) -> None:
         """The explorer says how far it is."""
-        if progress.memory > progress.limit - self._memory:
+        if progress.has_all_states or progress.memory > progress.limit - self._memory:
             self._companion.stop()
         self._near = progress.violated or self._near
         self._has_all_states |= progress.has_all_states
