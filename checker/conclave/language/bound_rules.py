@@ -115,7 +115,7 @@ def bound_rules(
     ``names`` are the methods that are rules, ``resolve`` makes a declared type concrete. Raises ``ModelMistake`` where
     a rule and its decorator do not fit.
     """
-    nodes = _nodes(cls)
+    nodes = _nodes(cls) if names else []
     found = [_method_rule(cls, name, networks, resolve, model, nodes) for name in names]
     for rule in found:
         if rule.network is not None and rule.receivers is None:
