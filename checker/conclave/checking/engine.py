@@ -117,5 +117,8 @@ def _with_open(request: Request, name: str, run: Run) -> Run:
     told = {one.property for one in run.verdicts} | run.left_out.keys()
     if not request.chosen.errors:
         told.add(NO_MODEL_ERROR.name)
+    asked = {one.name for one in request.chosen.states} | {one.name for one, _ in request.chosen.temporal}
+    if {NO_MODEL_ERROR.name, *asked} <= told:
+        return run
     every = nothing_known(request, name, f"--engine {name} cannot check this property; use --engine {EXPLORER}")
     return replace(run, verdicts=(*run.verdicts, *(one for one in every.verdicts if one.property not in told)))

@@ -120,5 +120,5 @@ class _Examination:
             if isinstance(goal, StepAtom):
                 yield any(name.matches(step.rule, step.arguments) for name in step_names(room.model, goal.name))
             else:
-                values = {name: room.interpreter.evaluate(applied(one), state) for name, one in atoms_of(goal).items()}
+                values = {name: room.holds(one, applied(one), state) for name, one in atoms_of(goal).items()}
                 yield bool(Valuation({name: np.array([one]) for name, one in values.items()}, {}).states(goal, 1)[0])

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import dis
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Hashable, Iterator, Sequence
 from random import Random
 from types import FunctionType
 
@@ -39,6 +39,7 @@ class MoreRoom:
         self._fresh = next(self.model.initial_states())
         self._successors: dict[State, dict[tuple[str, tuple[Plain, ...]], State | None]] = {}
         """By state and step, where it leads; the walks for different goals often begin alike."""
+        self._values: dict[State, dict[Hashable, bool]] = {}
 
     def state(self, narrow: State) -> State:
         """A state of the model itself as one of this."""
@@ -63,6 +64,13 @@ class MoreRoom:
             if is_goal(step, state):
                 return True
         return False
+
+    def holds(self, name: Hashable, predicate: Callable[[Model], object], state: State) -> bool:
+        """Whether a predicate holds in a state; raises ``ModelFault``. name: tells it from all others."""
+        known = self._values.setdefault(state, {})
+        if name not in known:
+            known[name] = bool(self.interpreter.evaluate(predicate, state))
+        return known[name]
 
     def _first_change(self, state: State, steps: Sequence[Step]) -> tuple[Step, State] | None:
         """The first of some steps that leads to another state, and that state."""
