@@ -6,6 +6,7 @@ from dataclasses import replace
 import numpy as np
 import pytest
 
+from conclave import ANY, Bool, Counter, Map, Model, Network, Optional, Range, Record, Var, receive, rule, when
 from conclave.checking.find_model import find_model
 from conclave.compiler.compile import compile_model
 from conclave.compiler.evaluate_expr import evaluate
@@ -18,14 +19,48 @@ from conclave.search.memory.label_kinds import Kinds
 MODELS = [
     ("lamport", {"n": 2, "crashes": 1, "spread": 3, "idle_ticks": 4}),
     ("paxos", {"n": 2, "crashes": 1, "wrong_suspicions": 2}),
+    ("paxos", {"n": 2, "room": 7}),  # links of several words
     ("raft", {"n": 3, "crashes": 1}),
+    ("two kinds", {}),
 ]
+
+
+class TwoKinds(Model):
+    """The lowest number of one kind is often on a link, and that of the other at times nowhere else."""
+
+    Node = Range(2)
+    Term, Ticket = Counter(3), Counter(2)
+    term = Map(Node, Term)
+    ticket = Var(Optional(Ticket), initial=0)
+    Note = Record(term=Optional(Term), ticket=Optional(Ticket))
+    notes = Network(Node, carries=Note, capacity=3)
+    terms = Network(Node, carries=Term, capacity=2, order=ANY)
+
+    @rule(i=Node)
+    def advance(self, i):
+        self.term[i] += 1
+
+    @rule(i=Node, has_term=Bool)
+    def send(self, i, has_term):
+        when(self.notes.count(i, 1 - i) < 3 and self.terms.count(i, i) < 2)
+        self.notes.send(i, 1 - i, self.Note(term=self.term[i] if has_term else None, ticket=self.ticket))
+        self.terms.send(i, i, self.term[i])
+        self.ticket = None
+
+    @receive(notes)
+    def on_note(self, i, sender, note):
+        if note.ticket is not None:
+            self.ticket = note.ticket + 1
+
+    @receive(terms)
+    def on_term(self, i, sender, term):
+        self.term[1 - i] = max(self.term[1 - i], term)
 
 
 @pytest.mark.parametrize(("name", "parameters"), MODELS)
 def test_on_random_runs(name, parameters, monkeypatch):
     monkeypatch.setattr(step, "HUGE", 0)  # and every disjunction is evaluated lazily
-    system = compile_model(find_model(name)(**parameters))
+    system = compile_model(TwoKinds() if name == "two kinds" else find_model(name)(**parameters))
     shared = Native(system, optimized=False)
     raises = [one.raises or Terms().int(0) for one in system.instances]
     monkeypatch.undo()

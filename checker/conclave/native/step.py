@@ -10,17 +10,18 @@ but most often sees at once that there is nothing to do.
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Sequence
 
 from conclave.base.deadline import keep_going
-from conclave.compiler.expr import Expr, Kind, Op, all_below
-from conclave.compiler.system import Instance, Lowering, TransitionSystem
+from conclave.compiler.expr import Expr, Op, all_below
+from conclave.compiler.system import Instance, TransitionSystem
 from conclave.native.assembly import Function, Module, half, word
+from conclave.native.changes import changed_words
 from conclave.native.expressions import NativeTranslator
 from conclave.native.kernels.structs import GROUP_BITS
-from conclave.native.layout import BitField, Layout
-from conclave.native.queues import WORD
-from conclave.native.short_circuit import branch, lazily
+from conclave.native.layout import Layout
+from conclave.native.lower import add_lower
+from conclave.native.short_circuit import lazily
 
 CHUNK = 32
 """Instances in one function: LLVM takes longer for one large function than for several."""
@@ -47,7 +48,7 @@ def add_step(module: Module, system: TransitionSystem, layout: Layout) -> None:
     Where there are endless numbers, ``raising`` does the same, but writes ``Instance.raises`` in place of each label.
     """
     if system.lowering is not None and any(is_lowered_apart(one, layout) for one in system.instances):
-        _add_lower(module, system.lowering(), layout)
+        add_lower(module, system.lowering(), layout)
     chunks = [system.instances[k : k + CHUNK] for k in range(0, len(system.instances), CHUNK)]
     for number, chunk in enumerate(chunks):
         _Chunk(module, layout, number, system.lowering is not None).write(chunk)
@@ -80,22 +81,6 @@ def add_step(module: Module, system: TransitionSystem, layout: Layout) -> None:
 def is_lowered_apart(instance: Instance, layout: Layout) -> bool:
     """Whether the state before the lowering can be written: a cell that is always lowered to 0 has no place."""
     return instance.unlowered is not None and instance.unlowered.keys() <= layout.places.keys()
-
-
-def _add_lower(module: Module, lowering: Lowering, layout: Layout) -> None:
-    """Write ``lower``, which brings a state to its lowest form in its place, and returns ``raises``."""
-    function = Function(module, "internal fastcc i64 @lower(ptr %state) noinline nounwind")
-    translator = NativeTranslator(function, layout)
-    branch(translator, lowering.is_lowest, "stays", "falls")
-    function.start("stays")
-    function.do("ret i64 0")
-    function.start("falls")
-    raises = translator.one(lowering.raises)
-    updates = {number: value for number, value in lowering.updates.items() if number in layout.places}
-    for number, value in changed_words(translator, updates).items():
-        function.do(f"store i64 {value}, ptr {function.value(f'getelementptr i64, ptr %state, i64 {number}')}, align 8")
-    function.do(f"ret i64 {raises}")
-    module.add(function)
 
 
 class _Chunk:
@@ -216,42 +201,6 @@ class _Chunk:
             label = function.value(f"select i1 {is_asked}, i32 {raises}, i32 {label}")
         place = function.value(f"getelementptr i32, ptr %labels, i64 {self.made}")
         function.do(f"store i32 {label}, ptr {place}, align 4")
-
-
-def changed_words(translator: NativeTranslator, updates: Mapping[int, Expr]) -> dict[int, str]:
-    """The new values of the words of a state that hold a cell that changes."""
-    function, layout = translator.function, translator.layout
-    parts: dict[int, list[str]] = {}
-    kept = dict.fromkeys(range(layout.words), (1 << WORD) - 1)
-    for number, update in updates.items():
-        place = layout.places[number]
-        for field, value in zip(place.fields, _parts(translator, update, place.low), strict=True):
-            if field.width:
-                parts.setdefault(field.word, []).append(_shifted(function, field, value))
-                kept[field.word] &= ~field.in_place
-    found = {}
-    for number, values in parts.items():
-        if kept[number] & layout.used(number):
-            values.append(function.value(f"and i64 {translator.word(number)}, {word(kept[number])}"))
-        value = values[0]
-        for other in values[1:]:
-            value = function.value(f"or i64 {value}, {other}")
-        found[number] = value
-    return found
-
-
-def _parts(translator: NativeTranslator, update: Expr, low: int) -> tuple[str, ...]:
-    """What the fields of a cell hold for a new value."""
-    if update.kind is Kind.INT:
-        return (translator.above(update, low),)
-    values = translator.of(update)
-    if update.kind is Kind.BOOL:
-        return (translator.function.value(f"zext i1 {values[0]} to i64"),)
-    return values
-
-
-def _shifted(function: Function, field: BitField, value: str) -> str:
-    return function.value(f"shl i64 {value}, {field.shift}") if field.shift else value
 
 
 def split_guard(instance: Instance) -> tuple[list[Expr], list[Expr], list[Expr]]:

@@ -16,11 +16,11 @@ from conclave.compiler.system import TransitionSystem
 from conclave.language.domains import Domain
 from conclave.language.types import ScalarLeaf
 from conclave.native.assembly import Function, Module
+from conclave.native.changes import changed_words
 from conclave.native.compiled import Native
 from conclave.native.expressions import NativeTranslator
 from conclave.native.kernels.load_kernels import load_kernels
 from conclave.native.machine_code import MachineCode
-from conclave.native.step import changed_words
 from conclave.search.symmetry.group import Group, Order, names_on, round_of_exchanges
 from conclave.search.symmetry.kernels_symmetry import Symmetry
 from conclave.search.symmetry.node_keys import node_keys
