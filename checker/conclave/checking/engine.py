@@ -16,6 +16,7 @@ from typing import Any, ClassVar
 
 from conclave.base.deadline import GaveUp, time_limit
 from conclave.base.errors import UsageError
+from conclave.base.stack import in_one_piece
 from conclave.checking.unknown_verdicts import nothing_known
 from conclave.language.formula import Formula
 from conclave.language.properties import NO_MODEL_ERROR
@@ -92,7 +93,7 @@ def ask(request: Request, name: str = EXPLORER) -> Run:
         raise UsageError(f"--{option.replace('_', '-')} does not work with --engine {name}: {whose}")
     try:
         with time_limit(request.deadline):
-            run = _with_open(request, name, answer_of(request, name))
+            run = _with_open(request, name, in_one_piece(lambda: answer_of(request, name)))
     except GaveUp as problem:  # where nobody expected that time could run out
         run = nothing_known(request, name, f"{problem}; give more with --seconds")
     return replace(run, warnings=distinct([*run.warnings, *warnings_of(request.model, run.model)]))
