@@ -128,7 +128,8 @@ def as_number(value: Any) -> int:
     """What a kernel is given for a value: the address of an array or of a struct, or the number that it is."""
     if isinstance(value, (int, Struct)):
         return int(value)
-    return int(value.ctypes.data if hasattr(value, "ctypes") else value)
+    array = getattr(value, "ctypes", None)
+    return int(value if array is None else array.data)
 
 
 def _next_line(place: int) -> int:

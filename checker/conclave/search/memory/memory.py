@@ -6,6 +6,8 @@ import contextlib
 import ctypes
 import mmap
 import sys
+from collections.abc import Sequence
+from itertools import accumulate
 from typing import Any
 
 import numpy as np
@@ -48,6 +50,14 @@ def reserve(length: int, kind: DTypeLike, huge: bool = True, dense: bool = False
         with contextlib.suppress(OSError):  # a system without huge pages is slower, not wrong
             memory.madvise(mmap.MADV_HUGEPAGE, first, whole - first)
     return np.frombuffer(memory, dtype=kind, count=length)
+
+
+def reserve_words(lengths: Sequence[int]) -> list[NDArray[np.uint64]]:
+    """Arrays of words that each begin on a small page, in one piece: a small search would notice many system calls."""
+    page = mmap.PAGESIZE // 8
+    starts = [0, *accumulate(-(-length // page) * page for length in lengths)]
+    whole = reserve(starts[-1], np.uint64, huge=False)
+    return [whole[start : start + length] for start, length in zip(starts, lengths, strict=False)]
 
 
 def release(array: NDArray[Any], begin: int, end: int) -> None:

@@ -6,7 +6,7 @@ import numpy as np
 from numpy.typing import NDArray
 
 from conclave.native.kernels import structs
-from conclave.search.memory.memory import reserve
+from conclave.search.memory.memory import reserve_words
 
 
 class Scratch:
@@ -19,19 +19,20 @@ class Scratch:
     def __init__(self, fields: structs.Scratch, words: int, nodes: int, fanout: int, queue: int) -> None:
         self.fields = fields
         batch = fanout + structs.LOOK_UPS
-        self._arrays: dict[str, NDArray[np.uint64]] = {
-            "here": reserve(structs.BATCH * (words + structs.EIGHT), np.uint64),
-            "numbers": reserve(structs.BATCH * 2 * nodes + structs.EIGHT, np.uint64),
-            "out": reserve((batch + 1) * words + structs.EIGHT, np.uint64),
-            "gathered": reserve(batch * words + structs.EIGHT, np.uint64),
-            "labels": reserve(fanout + 4 * structs.LOOK_UPS, np.uint64),
-            "successors": reserve(batch * (nodes + structs.Record.size) + structs.EIGHT, np.uint64),
-            "stocks": reserve(structs.Stock.size * nodes, np.uint64),
-            "parents": reserve(structs.BATCH + 1, np.uint64),
-            "jobs": reserve((batch * nodes + 1) * structs.Job.size, np.uint64),
+        lengths = {
+            "here": structs.BATCH * (words + structs.EIGHT),
+            "numbers": structs.BATCH * 2 * nodes + structs.EIGHT,
+            "out": (batch + 1) * words + structs.EIGHT,
+            "gathered": batch * words + structs.EIGHT,
+            "labels": fanout + 4 * structs.LOOK_UPS,
+            "successors": batch * (nodes + structs.Record.size) + structs.EIGHT,
+            "stocks": structs.Stock.size * nodes,
+            "parents": structs.BATCH + 1,
+            "jobs": (batch * nodes + 1) * structs.Job.size,
         }
+        arrays = reserve_words([*lengths.values(), *[(batch + queue) * structs.Queued.size] * structs.MOST_SHARDS])
+        self._arrays, self._queues = dict(zip(lengths, arrays, strict=False)), arrays[len(lengths) :]
         fields.set(**self._arrays)
-        self._queues = [reserve((batch + queue) * structs.Queued.size, np.uint64) for _ in range(structs.MOST_SHARDS)]
         for k, entries in enumerate(self._queues):
             fields.queues[k] = entries.ctypes.data
 
