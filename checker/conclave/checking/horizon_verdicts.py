@@ -9,8 +9,10 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
+from functools import cached_property
 from itertools import cycle
 from random import Random
+from typing import Any
 
 import numpy as np
 
@@ -116,9 +118,18 @@ class _Examination:
 
     def _goals_met(self, step: Step, state: State) -> Iterator[bool]:
         room = self._runs.more_room
-        for goal in self._goals:
+        for goal, parts in zip(self._goals, self._parts_of_goals, strict=True):
             if isinstance(goal, StepAtom):
-                yield any(name.matches(step.rule, step.arguments) for name in step_names(room.model, goal.name))
+                yield any(name.matches(step.rule, step.arguments) for name in parts)
             else:
-                values = {name: room.holds(one, applied(one), state) for name, one in atoms_of(goal).items()}
-                yield bool(Valuation({name: np.array([one]) for name, one in values.items()}, {}).states(goal, 1)[0])
+                values = {one.name: np.array([room.holds(one, applied(one), state)]) for one in parts}
+                yield bool(Valuation(values, {}).states(goal, 1)[0])
+
+    @cached_property
+    def _parts_of_goals(self) -> list[list[Any]]:
+        """For each goal the steps that it names, or its predicates."""
+        model = self._runs.more_room.model
+        return [
+            list(step_names(model, goal.name) if isinstance(goal, StepAtom) else atoms_of(goal).values())
+            for goal in self._goals
+        ]

@@ -13,12 +13,12 @@ from conclave.counterexamples.cut_short import as_short_as_it_refutes, refuting_
 from conclave.counterexamples.dead_end import confirm_dead_end, goal_of, why_dead_end
 from conclave.counterexamples.failure import affirmed
 from conclave.counterexamples.why_lasso import why
-from conclave.language.formula import Eventually, Formula, atoms_of, is_branching, steps_of
+from conclave.language.formula import Formula, atoms_of, is_branching, steps_of
 from conclave.language.model import position_of
 from conclave.language.properties import TemporalProperty
 from conclave.liveness.decide import Result
 from conclave.liveness.growing_runs import check_growing
-from conclave.liveness.horizon import WAY_OUT, waits
+from conclave.liveness.horizon import waits
 from conclave.liveness.moments import fulfilled_at_first
 from conclave.liveness.resolve import resolved
 from conclave.liveness.run_graph import RunGraph
@@ -58,7 +58,7 @@ def _verdict(runs: RunGraph, one: TemporalProperty, claim: Formula, judge: Judge
         vacuous = one.telling.lacking or f"no run has a moment with {witness}"
     if vacuous is None and (met := fulfilled_at_first(runs.graph, claim, _valuation(runs, claim))) is not None:
         vacuous = f"{met} {AT_FIRST}"
-    if vacuous is None and not is_branching(claim) and waits(claim) and _all_end_at_horizon(runs):
+    if vacuous is None and not is_branching(claim) and waits(claim) and runs.all_end_at_horizon:
         vacuous = "every run gets to the horizon"
     verdict = replace(verdict, vacuous=vacuous)
     if runs.way_out is None:
@@ -66,14 +66,6 @@ def _verdict(runs: RunGraph, one: TemporalProperty, claim: Formula, judge: Judge
     from conclave.checking.horizon_verdicts import unless_in_vain
 
     return unless_in_vain(runs, claim, _valuation(runs, claim), verdict)
-
-
-def _all_end_at_horizon(runs: RunGraph) -> bool:
-    """Whether nothing can be said of runs, since all are cut short."""
-    if runs.way_out is None:
-        return False
-    leaves = Eventually(WAY_OUT)
-    return runs.holds(leaves, runs.on_graph(leaves, Valuation({}, {})))
 
 
 def _witness(runs: RunGraph, one: TemporalProperty) -> Formula | None:

@@ -43,7 +43,7 @@ from conclave.language.sizes import SIZES, Overflow
 from conclave.language.source_places import mistake_here, mistake_of, position_of
 from conclave.language.timers import RunningDown, tick, timers_of
 from conclave.language.types import Plain, Type
-from conclave.language.values import RecordMaker, Slot, TypeView, lift, stored
+from conclave.language.values import MapView, RecordMaker, Slot, TypeView, lift, stored
 from conclave.language.warnings import warn
 
 __all__ = ["Action", "InitialKind", "InitialValues", "Model", "Rule", "RuleParameter", "State", "position_of"]
@@ -332,7 +332,9 @@ class Model:
             of, state = own["variables"][name], own["_state"]
             if isinstance(of, types.ScalarType):
                 return state[name]
-            return self._read_variable(name) if name in own["networks"] else lift(of, state[name], Slot(state, name))
+            if name in own["networks"]:
+                return self._read_variable(name)
+            return (MapView if type(of) is types.MapType else lift)(of, state[name], Slot(state, name))
         resolved = self._resolve(declaration)
         if isinstance(declaration, OneParty):
             return resolved.first

@@ -370,6 +370,8 @@ class MapView(CollectionView):
     def __getitem__(self, key: Any) -> Any:
         of = self._type
         k = of.places.get(key) if type(key) is int else None
+        if k is not None and self._held is not _LIVE and isinstance(of.of, types.ScalarType):  # as most are
+            return self._held[k]
         return self._part(self._place(key) if k is None else k, of.of)
 
     def __setitem__(self, key: Any, value: Any) -> None:

@@ -82,8 +82,11 @@ class QuotientGraph(RunGraph):
         vacuous = empty_antecedent(claim, problem.holds) if lasso is None else None
         return Result(lasso is None, lasso, vacuous=vacuous)
 
-    def holds(self, claim: Formula, valuation: Valuation) -> bool:
-        return self.decide(claim, valuation).holds
+    @cached_property
+    def all_end_at_horizon(self) -> bool:
+        if self.way_out is not None:
+            raise TakesWholeGraph
+        return False
 
     def has_moment(self, claim: Formula, valuation: Valuation) -> bool:
         self.claims.know(claim)

@@ -15,7 +15,7 @@ from numpy.typing import NDArray
 from conclave.compiler.expr import Expr, Terms
 from conclave.compiler.system import Beyond, Predicate
 from conclave.language.counters import kinds_of
-from conclave.language.formula import Atom, Formula, is_about_reaching, is_branching
+from conclave.language.formula import Atom, Eventually, Formula, is_about_reaching, is_branching
 from conclave.language.model import State
 from conclave.language.rules import Fairness as Owed
 from conclave.language.steps import Step
@@ -217,10 +217,14 @@ class RunGraph:
         on = self.resting(claim)
         return check(on.graph, claim, valuation.atoms, valuation.steps, on.fairness, room=self.room, read=self.read)
 
-    def holds(self, claim: Formula, valuation: Valuation) -> bool:
-        """The same without evidence."""
-        on = self.resting(claim)
-        return Problem(on.graph, valuation, on.fairness, self.room).holds(self.read(claim))
+    @cached_property
+    def all_end_at_horizon(self) -> bool:
+        """Whether nothing can be said of runs, since all are cut short."""
+        if self.way_out is None:
+            return False
+        leaves = Eventually(WAY_OUT)
+        on, valuation = self.resting(leaves), self.on_graph(leaves, Valuation({}, {}))
+        return Problem(on.graph, valuation, on.fairness, self.room).holds(self.read(leaves))
 
     def of_transitions(self, values: BoolArray) -> BoolArray:
         """What is said of all transitions of ``graph``, for those of the one with a way out."""
