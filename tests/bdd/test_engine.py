@@ -8,6 +8,7 @@ import sys
 import pytest
 
 from conclave import Model
+from conclave.bdd import prover
 from conclave.bdd.attempt import Attempt
 from conclave.bdd.encoding import Encoding
 from conclave.checking import diagram_verdicts
@@ -121,3 +122,10 @@ def test_a_suite_expects_its_verdicts(tmp_path, capsys) -> None:
     assert "states =" not in file.read_text()
     file.write_text(text + "states = 27\n")
     assert main(["check", str(file)]) == 2
+
+
+def test_a_glance_for_full_links_ends_within_a_step(monkeypatch) -> None:
+    monkeypatch.setattr(prover, "GLANCE_SECONDS", 0)
+    run = run_of(piling({"capacity": 11}, "self.sent > 11")())
+    assert run.verdict("few").outcome is Outcome.HOLDS
+    assert run.verdict("no model error").reason == prover.FULL_LINK

@@ -121,7 +121,9 @@ class Diagrams:
     def _relation(self, guard: Expr, updates: Mapping[Variable, Expr], is_lossy: bool) -> Relation:
         var, read = self.manager.var, self.variables.read_by([guard, *updates.values()])
         self.declare([*read, *updates])
-        pairs, same, written = self.truth(guard), self.true, []
+        taken, same, written = self.truth(guard), self.true, []
+        # Each cell by itself first: the relation of all cells is far too large to be rebuilt for each bit.
+        by_cell = dict.fromkeys((one.cell for one in updates), taken)
         for one in sorted(updates, key=lambda one: place_of(self.order, one), reverse=True):
             new = self._value(updates[one])
             values: Sequence[Bdd] = (
@@ -129,10 +131,15 @@ class Diagrams:
             )
             for bit, value in zip(self.bits[one], values, strict=True):
                 self.tidy()
-                if (pairs & (var(bit) ^ value)).satisfiable():
-                    pairs &= var(bit + 1).imp(value) if is_lossy and one.role is Role.HAS else var(bit + 1).equiv(value)
+                if (taken & (var(bit) ^ value)).satisfiable():
+                    may_be_lost = is_lossy and one.role is Role.HAS
+                    by_cell[one.cell] &= var(bit + 1).imp(value) if may_be_lost else var(bit + 1).equiv(value)
                     same &= var(bit).equiv(var(bit + 1))
                     written.append(bit)
+        pairs = taken
+        for part in by_cell.values():
+            self.tidy()
+            pairs &= part
         before, after = self.cube(written), self.cube(bit + 1 for bit in written)
         return Relation(pairs, before & self.inputs(read), before, after, same, frozenset(written))
 

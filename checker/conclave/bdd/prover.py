@@ -10,6 +10,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, field
 
+from conclave.base.deadline import Deadline, GaveUp, keep_going, within
 from conclave.bdd.attempt import Attempt, NotProved
 from conclave.bdd.encoding import Encoding
 from conclave.bdd.proof import Argument, Proof
@@ -28,8 +29,8 @@ BULKY = 8
 """The work of sets counts so many times while their diagram is not compact."""
 POSTPONED = 300_000_000
 """Work that sets may do before lossy sets, which prove less, go on."""
-GLANCE, GLANCE_NODES = 15_000_000, 1 << 22
-"""The work and the nodes for the exact encoding, if it is only to tell whether a link can be full."""
+GLANCE, GLANCE_NODES, GLANCE_SECONDS = 15_000_000, 1 << 22, 5.0
+"""The work, the nodes, and the time of a step of the exact encoding, if it only tells whether a link can be full."""
 EXACT_SHARE = 4
 """Beside sets, the exact encoding gets one part in so many of their work."""
 FIRST_LOOK = 20_000
@@ -158,12 +159,20 @@ class Prover:
             has_sets = any(one.has_sets for one, _ in begun)
             self._tell(has_sets, turn.is_compact, sum(manager.approx_num_inner_nodes() for _, manager in begun))
 
+        is_glance = all(self.why.get(name) == FULL_LINK for name in self._wanted(turn))
         if turn.attempt is None or turn.search is None:
-            is_glance = all(self.why.get(name) == FULL_LINK for name in self._wanted(turn))
             nodes = min(self._nodes, GLANCE_NODES) if is_glance else self._nodes
             turn.attempt = Attempt(Encoding(turn.subject.system, turn.has_sets), turn.is_lossy, nodes, tell)
             turn.search = turn.attempt.search.search()
-        is_complete = next(turn.search, True)
+        try:
+            with within(Deadline(GLANCE_SECONDS if is_glance else None)):
+                is_complete = next(turn.search, True)
+        except GaveUp:
+            keep_going()  # which raises again unless it was the time of the glance
+            if not is_glance:
+                raise
+            turn.ruled_out.update(self.open)
+            return
         if turn.work > turn.weigh_at:
             turn.weigh_at, turn.is_compact = turn.work + turn.work // WEIGHINGS, turn.attempt.search.is_compact()
         due = self._due(turn)

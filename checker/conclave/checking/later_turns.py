@@ -83,7 +83,9 @@ class LaterTurns:
             self._is_put_off = True
 
     def go_first(self, progress: Progress) -> bool:
-        """Whether the explorer had better wait: a proof is likely, and needs its cores or its memory."""
+        """Whether the explorer had better wait: a proof is likely, or the only hope, and needs its cores or memory."""
+        if self.doing and self._elapsed < TRIAL and self.will_not_fit():
+            return True
         is_tight = progress.memory > self._request.memory // 2
         return self._is_promising and (self.doing == CONFIRMS or self._elapsed < PATIENCE or is_tight)
 
