@@ -93,7 +93,7 @@ def test_random_models_of_the_whole_language(first: int) -> None:
 
 
 def is_proved(model, name: str) -> bool:
-    run = ask(Request(model, "model", [name], MEMORY, Deadline(20 if is_full else 2)), "bdd")
+    run = ask(Request(model, "model", [name], MEMORY, Deadline(10 if is_full else 2)), "bdd")
     return run.verdict(name).outcome is Outcome.HOLDS
 
 

@@ -4,12 +4,15 @@ from __future__ import annotations
 
 import subprocess
 import sys
+import threading
 
 import pytest
 
 from conclave import Model
+from conclave.base.deadline import Deadline
 from conclave.bdd import prover
 from conclave.bdd.attempt import Attempt
+from conclave.bdd.diagrams import Relation
 from conclave.bdd.encoding import Encoding
 from conclave.checking import diagram_verdicts
 from conclave.checking.engine import ask
@@ -129,3 +132,17 @@ def test_a_glance_for_full_links_ends_within_a_step(monkeypatch) -> None:
     run = run_of(piling({"capacity": 11}, "self.sent > 11")())
     assert run.verdict("few").outcome is Outcome.HOLDS
     assert run.verdict("no model error").reason == prover.FULL_LINK
+
+
+def test_the_time_ends_within_an_operation_of_the_library(monkeypatch) -> None:
+    deadline, is_over = Deadline(100), threading.Event()
+
+    def endless(self, states):
+        deadline.seconds = 0
+        assert is_over.wait(30), "somebody waits for the operation"
+        return states
+
+    monkeypatch.setattr(Relation, "image", endless)
+    run = ask(Request(Bully(n=2), "bully", ["uniqueness"], deadline=deadline), "bdd")
+    is_over.set()
+    assert run.verdict("uniqueness").reason.startswith("out of time")

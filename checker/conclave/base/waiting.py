@@ -2,9 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from concurrent.futures import Future, wait
 from contextlib import suppress
+from contextvars import copy_context
+from itertools import islice
+from threading import Thread
 from typing import TypeVar
 
 from conclave.base.deadline import keep_going
@@ -30,3 +33,23 @@ def result_of(work: Future[T], stop: Callable[[], object] | None = None) -> T:
                 wait([work], LOOK)
         raise
     return work.result()
+
+
+def aside(items: Iterator[T]) -> Iterator[T]:
+    """Items that are made in another thread, by native code that cannot be stopped. Raises as ``keep_going`` does.
+
+    The thread is then left behind, until it calls ``keep_going`` itself or the process ends.
+    """
+
+    def make(made: Future[list[T]]) -> None:
+        try:
+            made.set_result([*islice(items, 1)])
+        except BaseException as problem:
+            made.set_exception(problem)
+
+    while True:
+        made: Future[list[T]] = Future()
+        Thread(target=copy_context().run, args=(make, made), daemon=True).start()
+        if not result_of(made):
+            return
+        yield from made.result()

@@ -11,6 +11,7 @@ from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, field
 
 from conclave.base.deadline import Deadline, GaveUp, keep_going, within
+from conclave.base.waiting import aside
 from conclave.bdd.attempt import Attempt, NotProved
 from conclave.bdd.encoding import Encoding
 from conclave.bdd.proof import Argument, Proof
@@ -29,8 +30,8 @@ BULKY = 8
 """The work of sets counts so many times while their diagram is not compact."""
 POSTPONED = 300_000_000
 """Work that sets may do before lossy sets, which prove less, go on."""
-GLANCE, GLANCE_NODES, GLANCE_SECONDS = 15_000_000, 1 << 22, 5.0
-"""The work, the nodes, and the time of a step of the exact encoding, if it only tells whether a link can be full."""
+GLANCE, GLANCE_NODES, GLANCE_SECONDS = 15_000_000, 1 << 22, 8.0
+"""The work, the nodes, and the time for the exact encoding, if it is only to tell whether a link can be full."""
 EXACT_SHARE = 4
 """Beside sets, the exact encoding gets one part in so many of their work."""
 FIRST_LOOK = 20_000
@@ -113,7 +114,7 @@ class Prover:
         while turns := [turn for turn in self._turns if self._wanted(turn)]:
             turn = min(turns, key=self._due)
             try:
-                yield from self._take(turn)
+                yield from self._glance(turn) if self._is_glance(turn) else aside(self._take(turn))
             except Unsupported as problem:
                 self._rule_out(turn, self._wanted(turn), f"not with {turn.title}: {problem}")
             except MemoryError:
@@ -153,26 +154,32 @@ class Prover:
             if not turn.is_lossy and self.why.get(name) != FULL_LINK:
                 self.why[name] = why
 
+    def _is_glance(self, turn: _Turn) -> bool:
+        return all(self.why.get(name) == FULL_LINK for name in self._wanted(turn))
+
+    def _glance(self, turn: _Turn) -> list[Proved | Refuted]:
+        """What is found soon. Work is counted between steps, and a single one may take minutes."""
+        found: list[Proved | Refuted] = []
+        try:
+            with within(Deadline(GLANCE_SECONDS)):
+                while not found and self._wanted(turn):
+                    found += aside(self._take(turn))
+        except GaveUp:
+            keep_going()  # raises again unless it was the time of the glance
+        turn.ruled_out.update(self.open)
+        return found
+
     def _take(self, turn: _Turn) -> Iterator[Proved | Refuted]:
         def tell() -> None:
             begun = [(one, one.attempt.search.diagrams.manager) for one in self._turns if one.attempt is not None]
             has_sets = any(one.has_sets for one, _ in begun)
             self._tell(has_sets, turn.is_compact, sum(manager.approx_num_inner_nodes() for _, manager in begun))
 
-        is_glance = all(self.why.get(name) == FULL_LINK for name in self._wanted(turn))
         if turn.attempt is None or turn.search is None:
-            nodes = min(self._nodes, GLANCE_NODES) if is_glance else self._nodes
+            nodes = min(self._nodes, GLANCE_NODES) if self._is_glance(turn) else self._nodes
             turn.attempt = Attempt(Encoding(turn.subject.system, turn.has_sets), turn.is_lossy, nodes, tell)
             turn.search = turn.attempt.search.search()
-        try:
-            with within(Deadline(GLANCE_SECONDS if is_glance else None)):
-                is_complete = next(turn.search, True)
-        except GaveUp:
-            keep_going()  # which raises again unless it was the time of the glance
-            if not is_glance:
-                raise
-            turn.ruled_out.update(self.open)
-            return
+        is_complete = next(turn.search, True)
         if turn.work > turn.weigh_at:
             turn.weigh_at, turn.is_compact = turn.work + turn.work // WEIGHINGS, turn.attempt.search.is_compact()
         due = self._due(turn)

@@ -162,7 +162,7 @@ def _with_hint(request: Request, run: Run) -> Run:
 
     What it says of single properties is meant for the parameters that it has by default.
     """
-    held = {one.property for one in run.verdicts if one.outcome is Outcome.HOLDS}
+    held = {one.property for one in run.verdicts if one.outcome in (Outcome.HOLDS, Outcome.UNKNOWN)}
     states = [one for one in request.chosen.states if one.name in held]
     names = [one.name for one in states if one.scope is Scope.ALWAYS and lemmas_for(request.model, one.name)]
     if shown_parameters(request.model).keys() <= {"n"}:
