@@ -102,7 +102,7 @@ class Reader:
     def _talk(self, block: Block) -> None:
         talk = doctest.DocTestParser().get_doctest(block.text, self._names, "page", None, 0)
         said: list[str] = []
-        doctest.DocTestRunner(optionflags=doctest.ELLIPSIS).run(talk, out=said.append, clear_globs=False)
+        doctest.DocTestRunner(verbose=False, optionflags=doctest.ELLIPSIS).run(talk, out=said.append, clear_globs=False)
         self._names = talk.globs
         assert said == [], "".join(said)
 

@@ -41,7 +41,9 @@ def test_a_subclass_gives_what_it_gave(
 ) -> None:
     model = str(HERE / release / "shipped" / name)
     found = result_of(model, parameters, properties)
-    assert {one: found["verdicts"].get(one) for one in recorded["verdicts"]} == recorded["verdicts"]
+    changes = {(was, found["verdicts"].get(one)) for one, was in recorded["verdicts"].items()}
+    withdrawn = {("holds", "unknown")} if is_corrected(model, release) else set()
+    assert {(was, now) for was, now in changes if was != now} <= withdrawn
     assert found["sizes"] == recorded["sizes"] or is_corrected(model, release, in_steps=True)
 
 

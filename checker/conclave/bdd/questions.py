@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+import os
 from collections.abc import Iterator, Sequence
-from concurrent.futures import ThreadPoolExecutor
+from concurrent.futures import ThreadPoolExecutor, wait
 from dataclasses import dataclass
+from functools import cache
 from typing import Any
 
 import z3
@@ -59,8 +61,9 @@ class _Work:
         self.refuted: list[tuple[int, str]] = []
 
     def do(self, contexts: Sequence[Any]) -> None:
-        with ThreadPoolExecutor(max(len(contexts), 1), "solver") as pool:
-            list(pool.map(self._take_batches, contexts))
+        begun = [_threads(os.getpid()).submit(self._take_batches, context) for context in contexts]
+        for one in wait(begun).done:
+            one.result()
 
     def stop(self, contexts: Sequence[Any]) -> None:
         self._is_stopped = True
@@ -105,6 +108,12 @@ class _Work:
                 return
             self.proved.append(one)
             solver.add([z3.Not(switch) for switch in switches])
+
+
+@cache
+def _threads(process: int) -> ThreadPoolExecutor:
+    """They stay: Z3's count of its memory loses what a thread has taken last when that thread ends."""
+    return ThreadPoolExecutor(MOST_THREADS, "solver")
 
 
 def _batches(questions: Sequence[Obligation]) -> Iterator[list[Obligation]]:

@@ -132,7 +132,7 @@ def _numbers_of_nodes(trace: Trace) -> Iterator[tuple[str, types.Type, list[Any]
 
 def _bounds_as_guards(model: Model, state: State) -> Iterator[str]:
     """Steps that only a guard like ``term < max_term`` disables in a state."""
-    interpreter = Interpreter(model)
+    interpreter = Interpreter(model, keeps_frames=True)
     for step in interpreter.steps(state, [rule for rule in model.rules if rule.kind is not RuleKind.FAULT]):
         obstacle = interpreter.obstacle(state, step)
         frame, line = _authors_frame(obstacle.__traceback__) if type(obstacle) is Disabled else (None, 0)

@@ -48,8 +48,9 @@ class StepOutcome:
 class Interpreter:
     """Runs the rules of a model whose parameters are bound. It changes the model's current state as it goes."""
 
-    def __init__(self, model: Model) -> None:
-        self.model = model
+    def __init__(self, model: Model, keeps_frames: bool = False) -> None:
+        """keeps_frames: the obstacle of a disabled step has its traceback, which costs time."""
+        self.model, self._keeps_frames = model, keeps_frames
         self._code = instrumentation(type(model))
         self._rules = {rule.name: rule for rule in model.rules}
         self._choices: dict[str, list[Step]] = {}
@@ -136,7 +137,7 @@ class Interpreter:
             try:
                 self._execute(self._rules[step.rule], step)
             except Disabled as obstacle:  # as most are: with its frames, each would be left to the garbage collector
-                end = obstacle.with_traceback(None)
+                end = obstacle if self._keeps_frames else obstacle.with_traceback(None)
             except Exception as obstacle:
                 end = obstacle
             return passed.fault or (Beyond() if passed.is_beyond else end), end
