@@ -136,7 +136,8 @@ def test_no_graph_is_built_for_properties_that_others_have_refuted(monkeypatch) 
     progress = Progress("", 100, 0, 0, 0, 0, 1 << 30, 0, 0)
     both._watch(progress)
     assert both._explored.deadline.left > 0
-    both._watch(replace(progress, has_all_states=True))
+    with pytest.raises(KeyboardInterrupt):
+        both._watch(replace(progress, has_all_states=True))
     assert both._explored.deadline.left == 0
 
 
