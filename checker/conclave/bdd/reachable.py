@@ -22,7 +22,7 @@ NEW_NODE = 4
 COMPACT_NODES, COMPACT_STATES = 200_000, 1_000
 """A diagram is compact with fewer nodes than the first, and more states for each than the second.
 
-The searches of Bully and Ring stay compact until they end. Those of Lamport's, Paxos and ZooKeeper never are.
+Those that prove Bully and Ring soon become compact, and stay so. Those of Lamport's, Paxos and ZooKeeper do not.
 """
 
 

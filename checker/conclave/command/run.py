@@ -162,13 +162,13 @@ def _with_hint(request: Request, run: Run) -> Run:
 
     What it says of single properties is meant for the parameters that it has by default.
     """
-    held = {one.property for one in run.verdicts if one.outcome in (Outcome.HOLDS, Outcome.UNKNOWN)}
-    states = [one for one in request.chosen.states if one.name in held]
+    may_hold = {one.property for one in run.verdicts if one.outcome in (Outcome.HOLDS, Outcome.UNKNOWN)}
+    states = [one for one in request.chosen.states if one.name in may_hold]
     names = [one.name for one in states if one.scope is Scope.ALWAYS and lemmas_for(request.model, one.name)]
     if shown_parameters(request.model).keys() <= {"n"}:
         names += [one.name for one in states if is_explained(request.model, one.name)]
         if marked_names(type(request.model), MEASURE):
-            names += [one.name for one, claim in request.chosen.temporal if one.name in held and is_linear(claim)]
+            names += [one.name for one, claim in request.chosen.temporal if one.name in may_hold and is_linear(claim)]
     if not names:
         return run
     hint = f"this can be asked for every n: --engine every-n --property {shlex.quote(names[0])}"

@@ -1,7 +1,8 @@
 """The home of solvers: who may use Z3, in which context, and how a solver at work is stopped.
 
-All work with Z3 terms happens in a ``session``, and each question goes through ``check``. A context of Z3 is for one
-thread at a time, so sessions take turns. Python answers signals only between its own instructions, so another thread
+All work with Z3 terms happens in a ``session``, and each question goes through ``check`` or ``stoppable``.
+A context of Z3 is for one thread at a time, so sessions take turns.
+Python answers signals only between its own instructions, so another thread
 asks the question while the caller watches deadlines and Ctrl-C. Z3's own handler of Ctrl-C is off: it forgets a signal
 that comes between two questions.
 """
