@@ -8,7 +8,7 @@ from functools import cache
 
 import pytest
 
-from conclave.bdd import encoding, queues
+from conclave.bdd import encoding, questions, queues
 from conclave.bdd.confirm import Script
 from conclave.bdd.proof import Diagram
 from conclave.bdd.prover import Proved, Prover
@@ -52,6 +52,18 @@ def test_an_invariant_that_is_too_large_or_too_small_is_not() -> None:
     for k in range(0, len(nodes), len(nodes) // 4):
         cut = (*nodes[:k], (*nodes[k][:2], 0, 0), *nodes[k + 1 :])
         assert refuted(invariant=replace(proved().proof.invariant, nodes=cut))
+
+
+def test_hard_questions_are_asked_alone_and_none_is_lost(monkeypatch) -> None:
+    ranks = proved().proof.arguments["recovery"][0].ranks
+    script, first_wrong = Script(proved().subject, proved().proof), with_ranks(ranks[:-1])
+    solver_for, solvers = questions._solver_for, []
+    monkeypatch.setattr(questions, "_solver_for", lambda *given: solvers.append(1) or solver_for(*given))
+    monkeypatch.setattr(questions, "HARD", 0)
+    found = script.confirmed(Limits())
+    assert (found.proved, found.refuted, found.stopped) == (len(script.questions), "", None)
+    assert len(solvers) > len(list(questions._batches(script.questions)))
+    assert with_ranks(ranks[:-1]) == first_wrong
 
 
 def test_ranks_that_are_missing_or_out_of_order_are_not() -> None:

@@ -19,10 +19,13 @@ from conclave.smt.solvers import new_context, session, stoppable
 
 TOGETHER = 32
 """So many questions about one set share a solver, which learns about the set; more would burden it."""
+HARD = 4000
+"""After so many conflicts, a question gets a solver of its own: in company, a hard one takes up to 20 times as long."""
 MOST_THREADS = 8
 """Each has a copy of all definitions."""
 INFLATION = 20
 """So many times its size may a formula get when its choices between messages are made choices between truth values."""
+_TOO_HARD = "max-conflicts-reached"
 
 
 @dataclass(frozen=True)
@@ -88,26 +91,34 @@ class _Work:
         except IndexError:
             return None
 
-    def _answer(self, number: int, batch: list[Obligation], parser: Any) -> None:
+    def _answer(self, number: int, batch: list[Obligation], parser: Any) -> bool:
+        """Whether all questions of a batch are proved."""
+
         def formulas(parts: Sequence[str]) -> Any:
             return parser.from_string("".join(f"(assert {part})" for part in parts))
 
         solver = _solver_for(batch[0], parser.ctx)
         solver.set(ctrl_c=False, max_memory=self._limits.memory or NO_LIMIT)
-        solver.add(formulas(batch[0].parts[: None if len(batch) == 1 else 1]))
-        for one in batch:
-            switches = [] if len(batch) == 1 else [z3.FreshBool(ctx=parser.ctx)]
+        is_shared = len(batch) > 1
+        if is_shared:
+            solver.set(max_conflicts=HARD)
+        solver.add(formulas(batch[0].parts[: 1 if is_shared else None]))
+        for k, one in enumerate(batch):
+            switches = [z3.FreshBool(ctx=parser.ctx)] if is_shared else []
             solver.add([z3.Implies(switch, part) for switch in switches for part in formulas(one.parts[1:])])
             answer = z3.unknown if self._is_stopped else solver.check(*switches)
             if answer == z3.sat:
                 self.refuted.append((number, one.name))
+            elif answer == z3.unknown and is_shared and solver.reason_unknown() == _TOO_HARD:
+                return all(self._answer(number, part, parser) for part in ([one], batch[k + 1 :]) if part)
             elif answer == z3.unknown and not self._is_stopped:
                 self._is_stopped = True
                 raise self._limits.problem(solver.reason_unknown())
             if answer != z3.unsat:
-                return
+                return False
             self.proved.append(one)
             solver.add([z3.Not(switch) for switch in switches])
+        return True
 
 
 @cache
