@@ -9,10 +9,12 @@ from __future__ import annotations
 
 import contextlib
 import hashlib
+import math
 import os
 import re
 import sys
-from collections.abc import Iterable, Iterator, Sequence
+import time
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from functools import cache
 from importlib.metadata import PackageNotFoundError, requires, version
@@ -30,6 +32,8 @@ from conclave.language.tables import has_tables
 
 MOST = 64 << 20
 """Bytes of all that is kept; what was not asked for the longest time goes first."""
+_PAUSE = 1.0
+"""Seconds between two times that results are kept: each time, hundreds of files are looked at."""
 
 
 def check_changed(configurations: Sequence[Configuration], plan: Plan, processes: int | None) -> Iterator[Checked]:
@@ -39,11 +43,18 @@ def check_changed(configurations: Sequence[Configuration], plan: Plan, processes
     known = [_found(place, one, plan) for place, one in zip(places, configurations, strict=True)]
     rest = [one for one, before in zip(configurations, known, strict=True) if before is None]
     now = check_all(rest, plan, processes)
-    for place, before in zip(places, known, strict=True):
-        checked = before or next(now)
-        if place is not None and before is None and _is_whole(checked):
-            _keep(place, checked)
-        yield checked
+    waiting, kept_at = dict[Path, Checked](), -math.inf
+    try:
+        for place, before in zip(places, known, strict=True):
+            checked = before or next(now)
+            if place is not None and before is None and _is_whole(checked):
+                waiting[place] = checked
+            if waiting and time.monotonic() - kept_at > _PAUSE:
+                _keep(waiting)
+                waiting, kept_at = {}, time.monotonic()
+            yield checked
+    finally:
+        _keep(waiting)
     if rest:
         next(now, None)  # which ends its processes
         for directory in cache_places(_directory()):
@@ -129,10 +140,13 @@ def _is_whole(checked: Checked) -> bool:
     return is_counted and all(one.is_final for one in (*run.verdicts, *checked.opinions))
 
 
-def _keep(place: Path, checked: Checked) -> None:
-    files = _files(checked.configuration.model)
-    if files is not None and all(map(is_as_loaded, files)) and are_untouched(checker_files()):  # workers read them, too
-        keep(place, to_bytes(checked))
+def _keep(results: Mapping[Path, Checked]) -> None:
+    if not results or not are_untouched(checker_files()):  # workers read them, too
+        return
+    for place, checked in results.items():
+        files = _files(checked.configuration.model)
+        if files is not None and all(map(is_as_loaded, files)):
+            keep(place, to_bytes(checked))
 
 
 def _tidy(directory: Path) -> None:
