@@ -136,9 +136,20 @@ def test_no_graph_is_built_for_properties_that_others_have_refuted(monkeypatch) 
     progress = Progress("", 100, 0, 0, 0, 0, 1 << 30, 0, 0)
     both._watch(progress)
     assert both._explored.deadline.left > 0
-    with pytest.raises(KeyboardInterrupt):
-        both._watch(replace(progress, has_all_states=True))
+    both._watch(replace(progress, has_all_states=True))
     assert both._explored.deadline.left == 0
+
+
+def test_the_building_of_a_graph_ends_at_the_deadline() -> None:
+    deadline = Deadline()
+
+    def end_at_the_graph(progress: Progress) -> None:
+        deadline.seconds = 0.0 if progress.has_all_states else None
+
+    asked = Request(Randomized(n=2), "randomized", ["uniqueness", "termination"], 1 << 28, deadline)
+    run = ask(replace(asked, watcher=end_at_the_graph), "explorer")
+    assert run.verdict("uniqueness").outcome is Outcome.HOLDS and not run.interrupted
+    assert run.verdict("termination").reason.startswith("out of time after all states were found")
 
 
 @pytest.mark.skipif(sys.platform != "linux", reason="elsewhere, threads have the priority of their process")

@@ -6,6 +6,7 @@ from collections.abc import Callable
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
+from conclave.base.deadline import GaveUp
 from conclave.base.errors import ModelFault
 from conclave.checking.state_verdicts import judge_of, why_stopped
 from conclave.checking.temporal_verdicts import evaluate_all, never_within_reach, temporal_verdict
@@ -78,6 +79,10 @@ def with_runs(
             stopped = _out_of_memory(problem)
         except ModelFault as fault:
             stopped = fault.problem
+        except GaveUp:
+            if not exploration.is_late:
+                raise
+            stopped = _stopped(exploration)
         except (KeyboardInterrupt, Unfinished) as end:
             interrupted, so_far = not exploration.is_late, str(end)
             stopped = _stopped(exploration)

@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING, Any
 import numpy as np
 from numpy.typing import NDArray
 
+from conclave.base.deadline import GaveUp
 from conclave.compiler.expr import Expr, Terms
 from conclave.compiler.system import Beyond, Predicate
 from conclave.language.counters import kinds_of
@@ -34,7 +35,7 @@ from conclave.liveness.stuttering import Resting, resting, restless
 from conclave.liveness.valuation import Valuation
 from conclave.liveness.way_out import StepsBeyond, WayOut, steps_beyond
 from conclave.runs.horizon import HORIZONS
-from conclave.runs.progress import Progress, Watcher
+from conclave.runs.progress import Progress
 from conclave.search.exploration import Exploration
 
 if TYPE_CHECKING:
@@ -61,7 +62,8 @@ class Values:
 class RunGraph:
     """The states and steps of an exploration that is complete, as the temporal engine takes them.
 
-    Raises ``MemoryError`` where the graph does not fit into the memory of the request, the search included.
+    Raises ``MemoryError`` where the graph does not fit into the memory of the request, the search included, and
+    ``GaveUp`` where its time is up.
     """
 
     def __init__(self, exploration: Exploration) -> None:
@@ -72,8 +74,7 @@ class RunGraph:
         self.room = room_beside(search.states, search.transitions, search.memory, memory)
         """Bytes that are left for products and the like."""
         self.exploration = exploration
-        report = None if request.watcher is None else _reporter(exploration, request.watcher)
-        raw = build_graph(search, request.threads, report)
+        raw = build_graph(search, request.threads, _reporter(exploration))
         self._beyond = self._steps_beyond()
         self._all_runs_end = bool(exploration.model.counting) and _is_acyclic(raw, self._first_horizon)
         """Known only where that saves much: nothing grows forever then, and fairness need not tell messages apart."""
@@ -295,8 +296,8 @@ def room_beside(states: int, transitions: int, used: int, memory: int) -> int:
     return left
 
 
-def _reporter(exploration: Exploration, watcher: Watcher) -> Callable[[int, int], None]:
-    """What tells a watcher how far the building of a graph has come."""
+def _reporter(exploration: Exploration) -> Callable[[int, int], None]:
+    """What tells the watcher how far the building of a graph has come, and raises ``GaveUp`` when the time is up."""
     search, request, started = exploration.search.all_in_memory, exploration.request, time.perf_counter()
 
     def report(states: int, transitions: int) -> None:
@@ -306,7 +307,10 @@ def _reporter(exploration: Exploration, watcher: Watcher) -> Callable[[int, int]
         left = search.states - states
         title = f"{request.title}, all runs"
         progress = Progress(title, states, transitions, search.depth, left, used, request.memory, rate, seconds)
-        watcher(replace(progress, has_all_states=True))
+        if request.watcher is not None:
+            request.watcher(replace(progress, has_all_states=True))
+        if exploration.is_late:
+            raise GaveUp(f"out of time after {request.deadline.elapsed:.0f} s")
 
     return report
 

@@ -126,8 +126,6 @@ class SideBySide:
         self._near = progress.violated or self._near
         self._has_all_states |= progress.has_all_states
         self._pass_on(progress)
-        if progress.has_all_states and self._explored.deadline.left == 0:
-            raise KeyboardInterrupt  # as an alarm does: nothing else ends the building of a graph
         while self._later.go_first(progress) and self._explored.deadline.left != 0:
             time.sleep(_LOOK)
             try:
