@@ -194,10 +194,11 @@ class Comparison:
     warnings: tuple[Any, ...]
 
 
-def compare(body: str, states: int, seed: int = 0) -> Comparison:
+def compare(body: str, states: int, seed: int = 0, is_plain: bool = True) -> Comparison:
     """Assert that all three readings agree in some states; raises ``ModelMistake`` if the rule is refused.
 
-    CPython may differ where there is a warning, and goes on where a variable has no room for a value.
+    CPython may differ where there is a warning, and goes on where a variable has no room for a value. is_plain: False
+    leaves CPython out, for a rule that may depend on parts of the state being values, which can be hashed.
     """
     scope, chance = load(body), random.Random(seed)
     model = scope["M"]()
@@ -215,11 +216,20 @@ def compare(body: str, states: int, seed: int = 0) -> Comparison:
         )
         steps += isinstance(interpreted, tuple)
         problem = str(outcome and outcome.fault)
-        if not warnings_of(model) and not any(words in problem for words in ("is outside", "is full", "64 turns")):
+        has_room = not any(words in problem for words in ("is outside", "is full", "64 turns"))
+        if is_plain and has_room and not warnings_of(model):
             expected = _in_python(plain)
             is_void = (interpreted, expected) == ("disabled", "fault") and "assert" in body  # as documented
             assert is_void or interpreted == expected, f"interpreted {interpreted} {problem}\nPython {expected}{where}"
     return Comparison(steps, tuple(warnings_of(model)))
+
+
+def faults(body: str, states: int) -> set[str]:
+    """What goes wrong in some states where the interpreter takes the step."""
+    scope, chance = load(body), random.Random(0)
+    interpreter = Interpreter(scope["M"]())
+    outcomes = (interpreter.perform(_as_state(_any_state(scope, chance)), Step("step", ())) for _ in range(states))
+    return {str(outcome.fault) for outcome in outcomes if outcome is not None and outcome.fault}
 
 
 def _in_python(plain: Any) -> Any:

@@ -10,6 +10,7 @@ from conclave.compiler.conversion import Conversion, count_of, elements_of, has_
 from conclave.compiler.counters import compared, is_counter
 from conclave.compiler.evaluator import Evaluator
 from conclave.compiler.expr import Expr
+from conclave.compiler.hashing import AS_KEY, demand_hashable, sought
 from conclave.compiler.sequences import dense
 from conclave.compiler.symbolic_values import (
     Alias,
@@ -339,7 +340,10 @@ def contains(run: Evaluator, container: Any, element: Any, node: Node) -> Expr:
         return run.fits(element, inside, node)[1]
     if isinstance(inside, range):
         return among(run, element, [(from_plain(terms, k), terms.true) for k in inside], node)
+    if is_of(container, MadeSet) or (isinstance(container, Display) and container.kind == "set"):
+        demand_hashable(run, sought(run, element, node), "in a set", node)
     if is_dict(container):
+        demand_hashable(run, element, AS_KEY, node)
         return among(run, element, [(pair.items[0], there) for pair, there in container.entries(terms)], node)
     if is_of(container, types.SetType):
         return _in_set(run, container, element, node)

@@ -418,7 +418,7 @@ def _convert_display(terms: Terms, value: Display, of: Type, check: Check | None
     def elements(inner: Type) -> Iterator[tuple[Value, Expr]]:
         return ((convert(terms, item, inner, _where(terms, there, check)), there) for item, there in entries)
 
-    if isinstance(of, types.SetType) and (value.kind == "set" or not value.items):
+    if isinstance(of, types.SetType) and (value.kind == "set" or (is_listed and not value.items)):
         found = first_value(terms, of)
         for element, there in elements(of.of):
             found = with_element(terms, found, element, there)

@@ -12,6 +12,7 @@ from conclave.compiler.comparison import equal, hits, key_in
 from conclave.compiler.conversion import SORT_IT, Conversion, convert, single
 from conclave.compiler.evaluator import Evaluator
 from conclave.compiler.expr import Expr
+from conclave.compiler.hashing import AS_KEY, demand_hashable
 from conclave.compiler.iteration import GoingOn, Visit, demand_no_map, listed, visit
 from conclave.compiler.lists import part_asked
 from conclave.compiler.sequences import sliced
@@ -38,6 +39,7 @@ from conclave.language import types
 
 
 def _hits(run: Evaluator, table: Display, key: Any, node: Node) -> list[Expr]:
+    demand_hashable(run, key, AS_KEY, node)
     return hits(run, key, [(pair.items[0], there) for pair, there in table.entries(run.terms)], node)
 
 
@@ -68,8 +70,8 @@ def look_up(run: Evaluator, base: Any, key: Any, node: Node) -> Any:
 
 def with_entry(run: Evaluator, table: Display, key: Any, value: Any, there: Expr, node: Node) -> Display:
     """A dict that has a value for a key where a condition holds. The pairs that it had keep their places."""
-    terms, key = run.terms, run.frozen(key, node)
-    found = _hits(run, table, key, node)
+    terms, found = run.terms, _hits(run, table, key, node)
+    key = run.frozen(key, node)
     entries = [
         (Display((pair.items[0], run.choose(terms.and_(there, hit), value, pair.items[1]))), is_in)
         for (pair, is_in), hit in zip(table.entries(terms), found, strict=True)
@@ -104,6 +106,14 @@ def of_pairs(run: Evaluator, source: Any, node: Node, table: Display = DICT) -> 
     if not pairs.is_ordered and any(equal(run, a, b, node).high for k, a in enumerate(keys) for b in keys[:k]):
         raise run.refuse(f"in {node.text}, the order of a set decides which value a key gets", SORT_IT, node)
     return table if pairs.is_ordered else replace(table, is_ordered=False)
+
+
+def demand_mapping(run: Evaluator, source: Any, node: Node) -> Any:
+    """Fail where Python does with ``**source``."""
+    content = run.peek(source)
+    if not is_dict(content) and not is_of(content, (types.MapType, types.OptionalType)):
+        raise run.fails(f"** before {describe(content)}", "make a dict of it: dict(...)", node)
+    return NONE
 
 
 def counted(run: Evaluator, collection: Any, node: Builtin) -> Display:

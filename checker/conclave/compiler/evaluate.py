@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
+from functools import partial
 from typing import Any
 
 from conclave.compiler import comparison, dicts, local_names, operators, sets, subscripts
@@ -79,6 +80,8 @@ def _display(run: Evaluator, node: core.Display, frame: Frame) -> Any:
         table = DICT
         for item in node.items:
             source = run.keep(item.value, frame) if isinstance(item, core.Spread) else Display((run.keep(item, frame),))
+            if isinstance(item, core.Spread):
+                run.each(source, partial(dicts.demand_mapping, run, node=item), item)
             table = dicts.of_pairs(run, source, item, table)
         return run.box(table)
     found = _items(run, node.items, node.kind, frame)

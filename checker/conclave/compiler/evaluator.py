@@ -323,6 +323,8 @@ class Evaluator(ABC):
             return f"make one: self.{names[0] if names else '...'}({fields})"
         if isinstance(inner, types.IntType):
             return f"a value of {of} is needed here; // divides whole numbers, and int(...) makes one of a truth value"
+        if isinstance(inner, types.SetType):
+            return f"a value of {of} is needed here; the empty one is set()"
         return f"a value of {of} is needed here"
 
     def _declares(self, name: str, of: types.Type) -> bool:

@@ -12,6 +12,7 @@ from conclave.compiler.attributes import attribute
 from conclave.compiler.comparison import is_string
 from conclave.compiler.conversion import Conversion, as_set, count_of
 from conclave.compiler.evaluator import Evaluator
+from conclave.compiler.formatting import formatted
 from conclave.compiler.iteration import listed
 from conclave.compiler.queues import size_of
 from conclave.compiler.sequences import demand_order
@@ -153,6 +154,8 @@ BUILTINS: dict[str, Callable[..., Any]] = iterators.BUILTINS | {
     "replace": _replace,
     "counter": lambda run, node, collection: run.box(dicts.counted(run, collection, node)),
     "defaultdict": lambda run, node, factory: run.box(replace(DICT, missing=factory)),
-    "text": lambda run, node, values: Text(),
+    "text": lambda run, node, values, template: (
+        formatted(run, template.value.format, values.items, node) if template.value else Text()
+    ),
     "print": lambda run, node, values: NONE,
 }

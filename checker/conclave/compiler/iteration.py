@@ -7,7 +7,7 @@ from functools import lru_cache
 from typing import Any
 
 from conclave.base.deadline import keep_going
-from conclave.compiler.comparison import Entries, among, entries_of
+from conclave.compiler.comparison import Entries, among, entries_of, is_string
 from conclave.compiler.conversion import SORT_IT, Conversion, as_set, count_of, single
 from conclave.compiler.evaluator import Evaluator
 from conclave.compiler.expr import Expr, Kind
@@ -159,7 +159,8 @@ def listed(run: Evaluator, collection: Any, node: Node) -> Display:
     if is_of(value, (types.SetType, types.BagType, types.FifoType)):
         held = [(run.held(item, node), there) for item, there in entries_of(run, value)]
         return LIST.holding(held, not isinstance(value.type, MadeSet) or _is_single(run, value))
-    raise run.fails(f"a loop over {describe(value)}, which is no finite collection", _LOOP, node)
+    refuse = run.refuse if is_string(value) else run.fails
+    raise refuse(f"a loop over {describe(value)}, which is no finite collection", _LOOP, node)
 
 
 def _is_single(run: Evaluator, mask: Value) -> bool:

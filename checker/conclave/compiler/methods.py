@@ -11,8 +11,9 @@ from typing import Any
 from conclave.compiler import dicts, lists, queues, records, sets
 from conclave.compiler.comparison import is_string
 from conclave.compiler.evaluator import Evaluator
+from conclave.compiler.formatting import formatted
 from conclave.compiler.iteration import listed
-from conclave.compiler.symbolic_values import Display, Method, Text, describe, is_of
+from conclave.compiler.symbolic_values import Display, Method, Static, Stream, Text, describe, is_of
 from conclave.compiler.tabulation import is_listable, tabulated
 from conclave.frontend.core import Node
 from conclave.language import types
@@ -40,6 +41,14 @@ def _computed(name: str) -> Callable[..., Any]:
     def method(run: Evaluator, receiver: Any, node: Node, /, *arguments: Any, **named: Any) -> Any:
         for item in listed(run, arguments[0], node).items if name == "join" and arguments else ():
             run.each(item, lambda one: demand_string(run, one, node), node)
+        if name == "format" and isinstance(receiver, Static):
+            count, template = len(arguments), receiver.value
+            return formatted(
+                run,
+                lambda *row: template.format(*row[:count], **dict(zip(named, row[count:], strict=True))),
+                [*arguments, *named.values()],
+                node,
+            )
         if name in ("format", "join"):
             return Text()
         if named or not all(is_listable(run.frozen(one, node)) for one in arguments):
@@ -90,7 +99,7 @@ def method_of(run: Evaluator, receiver: Any, name: str, node: Node) -> Method:
     remedy = f"its operations: {', '.join(known)}" if known else "it has no methods: use operators"
     if is_of(value, types.EnumType):
         remedy = "compare it with members; it has .name and .value"
-    refuse = run.refuse if known else run.fails
+    refuse = run.refuse if known or isinstance(value, Stream) else run.fails
     raise refuse(f"{describe(receiver)} has no {name}{nearest(name, known)}", remedy, node)
 
 

@@ -11,6 +11,7 @@ from conclave.compiler import bits, counters, dicts, sets
 from conclave.compiler.comparison import is_string
 from conclave.compiler.evaluator import Evaluator
 from conclave.compiler.expr import TooLarge
+from conclave.compiler.formatting import with_percent
 from conclave.compiler.iteration import demand_few, listed
 from conclave.compiler.methods import demand_string
 from conclave.compiler.symbolic_values import (
@@ -61,6 +62,8 @@ def binary(run: Evaluator, symbol: str, left: Any, right: Any, node: Node) -> An
     a, b = run.whole(run.rvalue(left, node), node), run.whole(run.rvalue(right, node), node)
     if is_of(a, types.IntType) and is_of(b, types.IntType):  # as most are
         return _of_numbers(run, symbol, a, b, node)
+    if symbol == "%" and isinstance(a, Static) and is_string(a):
+        return with_percent(run, a, right, node)
     if isinstance(a, Text) or isinstance(b, Text) or (symbol == "%" and is_string(a)):
         for one in (a, b) if symbol == "+" else ():
             run.each(one, lambda case: demand_string(run, case, node), node)
@@ -80,9 +83,8 @@ def binary(run: Evaluator, symbol: str, left: Any, right: Any, node: Node) -> An
         return _of_sequences(run, symbol, a, b, node)
     if symbol == "|" and is_dict(a) and is_dict(b) and a.cls is None:
         return run.box(dicts.of_pairs(run, b, node, a))
-    if symbol == "|" and all(
-        isinstance(one, Static) and isinstance(one.value, type | UnionType | None) for one in (a, b)
-    ):
+    are_types = all(isinstance(one, Static) and isinstance(one.value, type | UnionType | None) for one in (a, b))
+    if symbol == "|" and are_types and (a.value, b.value) != (None, None):
         return Static(a.value | b.value)
     if symbol in "&|^" and is_of(a, types.BoolType) and is_of(b, types.BoolType):
         both = {"&": run.terms.and_, "|": run.terms.or_, "^": lambda x, y: run.terms.not_(run.terms.eq(x, y))}

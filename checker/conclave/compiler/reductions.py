@@ -6,7 +6,7 @@ from collections.abc import Callable
 from typing import Any
 
 from conclave.compiler import dicts, sets
-from conclave.compiler.comparison import Entries
+from conclave.compiler.comparison import Entries, is_string
 from conclave.compiler.evaluator import Evaluator
 from conclave.compiler.expr import Expr
 from conclave.compiler.iteration import demand_no_map, listed, visit
@@ -58,6 +58,8 @@ def _quantify(run: Evaluator, node: Reduce, over: Any, *_: None) -> Value:
 
 def _sum(run: Evaluator, node: Reduce, over: Any, key: None, start: Any, reverse: None) -> Any:
     terms = run.terms
+    if is_string(start):
+        raise run.refuse("a sum of strings", 'write "".join(...)', node)
     total = [integer(terms.int(0)) if start is None else start]
 
     def add(value: Any, present: Expr) -> None:

@@ -14,6 +14,7 @@ from conclave.compiler.comparison import Entries, as_masks, contains, entries_of
 from conclave.compiler.conversion import Conversion, made_set, places_of, with_element
 from conclave.compiler.evaluator import Evaluator
 from conclave.compiler.expr import Expr, Kind, Terms
+from conclave.compiler.hashing import demand_hashable, sought
 from conclave.compiler.iteration import listed
 from conclave.compiler.sequences import element
 from conclave.compiler.symbolic_values import (
@@ -40,11 +41,9 @@ def is_typed(value: Any) -> bool:
 
 
 def _members(run: Evaluator, entries: Entries, node: Node) -> Entries:
-    members = [(run.frozen(item, node), there) for item, there in entries]
-    for (item, _), (value, _) in zip(entries, members, strict=True):
-        if item is not value and isinstance(run.peek(item), Display) and value.kind in ("list", "set", "dict"):
-            raise run.fails(f"{describe(value)} in a set", "write a tuple or a frozenset", node)
-    return members
+    for item, _ in entries:
+        demand_hashable(run, item, "in a set", node)
+    return [(run.frozen(item, node), there) for item, there in entries]
 
 
 def written(run: Evaluator, entries: Entries, node: Node) -> Display:
@@ -135,7 +134,7 @@ def _add(run: Evaluator, receiver: Any, node: Node, item: Any, /) -> Any:
 def _discard(run: Evaluator, receiver: Any, node: Node, item: Any, /) -> Any:
     terms, target, held = run.terms, run.changeable(receiver, node), run.peek(receiver)
     if not is_typed(held) or isinstance(held.type, WideSetType):
-        return change(run, receiver, "-", written(run, [(item, terms.true)], node), node)
+        return change(run, receiver, "-", written(run, [(sought(run, item, node), terms.true)], node), node)
     got, fits = _fitting(run, item, held.type, node)
     bit = terms.ite(fits, terms.bit(place_in_type(terms, got)), terms.int(0))
     with run.context.commuting("-"):

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import operator
+from collections import Counter
 from typing import Any
 
 from conclave.compiler import dicts, lists, queues, sequences
@@ -12,6 +13,7 @@ from conclave.compiler.iteration import listed
 from conclave.compiler.iterators import known_number
 from conclave.compiler.sequences import Bounds
 from conclave.compiler.symbolic_values import (
+    NONE,
     Alias,
     Box,
     Cases,
@@ -148,8 +150,10 @@ def delete(run: Evaluator, base: Any, where: Any, node: Index | Slice) -> None:
             queues.delete(run, target, where, node)
     elif is_sequence(content) and is_slice:
         lists.delete_slice(run, base, where, node)
-    elif is_sequence(content) or (is_dict(content) and not is_slice):
-        (dicts.pop if is_dict(content) else lists.pop)(run, base, node, where)
+    elif is_sequence(content):
+        lists.pop(run, base, node, where)
+    elif is_dict(content) and not is_slice:
+        dicts.pop(run, base, node, where, NONE if content.cls is Counter else None)  # which may lack the key
     else:
         remedy = (
             "a map keeps all its keys: declare its values Optional(...), and assign None"

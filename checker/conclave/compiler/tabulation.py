@@ -88,10 +88,15 @@ def _demand_few(run: Evaluator, count: int, node: Node) -> None:
 
 def tabulated(run: Evaluator, function: Callable[..., Any], arguments: Sequence[Any], node: Node) -> Any:
     """The result of a function; where it raises an exception, the model is at fault."""
+    return tabulated_over(run, function, _rows(run, [run.frozen(one, node) for one in arguments], node), node)
+
+
+def tabulated_over(run: Evaluator, function: Callable[..., Any], rows: Sequence[tuple[Any, Expr]], node: Node) -> Any:
+    """The same for rows of Python objects, each with whether it holds the arguments."""
     terms = run.terms
     results: dict[tuple[type, str], tuple[Any, list[Expr]]] = {}
     failures: dict[str, list[Expr]] = {}
-    for row, when in _rows(run, [run.frozen(one, node) for one in arguments], node):
+    for row, when in rows:
         try:
             result = function(*row)
         except (ArithmeticError, ValueError, TypeError, LookupError, AttributeError) as problem:

@@ -44,7 +44,7 @@ BUILTINS = {
     "replace": "record, dict of fields",
     "counter": "collection",
     "defaultdict": "value of a missing key as a function",
-    "text": "tuple of the values in it",  # a string that is only good for printing
+    "text": "tuple of the values in it, their formats as for str.format",  # a string that is only good for printing
     "print": "tuple of the values that are printed",  # prints nothing
 }
 """The names of ``core.Builtin``, with their arguments."""

@@ -332,9 +332,19 @@ class _Lowering:
         return core.Display(self.at(key), "tuple", (self.expression(key), self.expression(value)))
 
     def _JoinedStr(self, node: ast.JoinedStr) -> Expression:
-        at = self.at(node)
-        values = (self.expression(one.value) for one in node.values if isinstance(one, ast.FormattedValue))
-        return core.Builtin(at, "text", (core.Display(at, "tuple", tuple(values)),))
+        at, values = self.at(node), list[Expression]()
+
+        def field(one: ast.FormattedValue) -> str:
+            """As ``str.format`` takes it."""
+            place = len(values)
+            values.append(self.expression(one.value))
+            parts = one.format_spec.values if isinstance(one.format_spec, ast.JoinedStr) else []
+            spec = "".join(field(p) if isinstance(p, ast.FormattedValue) else ast.literal_eval(p) for p in parts)
+            return f"{{{place}{'' if one.conversion < 0 else '!' + chr(one.conversion)}:{spec}}}"
+
+        fields = [field(one) for one in node.values if isinstance(one, ast.FormattedValue)]
+        formats = "".join(one for one in fields if not one.endswith(":}"))
+        return core.Builtin(at, "text", (core.Display(at, "tuple", tuple(values)), core.Constant(at, formats)))
 
     def _UnaryOp(self, node: ast.UnaryOp) -> Expression:
         if isinstance(node.op, ast.Not):

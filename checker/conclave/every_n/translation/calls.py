@@ -284,7 +284,7 @@ def _range(run: Execution, *bounds: core.Expression) -> Any:
     return all_of(Kind("number", z3.IntSort(), term(start), term(stop)))
 
 
-def _text(run: Execution, values: core.Expression) -> object:
+def _text(run: Execution, values: core.Expression, formats: core.Expression) -> object:
     """A string that is only good for printing."""
     run.value(values)
     return object()
