@@ -88,6 +88,7 @@ def test_a_statement_that_is_accepted_with_a_value_does_what_it_does_in_the_inte
     "body",
     [
         "counts = Counter(self.log)\ndel counts[0]\nself.out = len(counts)",
+        "self.out = self.log.count(self.x / 2) + 4 * (1.0 in self.log)",
         'print(f"{self.maybe:2}")',
         'print("%d of %d" % (self.maybe, self.x))',
         'print("{.term:d}".format(Entry(1)), "%s %s" % Entry(1), "%(k)d" % {"k": 1})',
@@ -103,6 +104,7 @@ def test_what_goes_wrong_in_some_states_or_none_does_so_in_python(body: str) -> 
     [
         ("self.s = {}", "the empty one is set()"),
         ("v = {**[(1, 2)]}", "** before a list"),
+        ("v = reversed(self.s if self.flag else None)", "cannot be reversed"),
         ("v = None | None", "None"),
         ('v = sum([], "")', "a sum of strings"),
         ("v = min(self.role if self.flag else [1])", "a loop over a value of Literal"),

@@ -136,7 +136,8 @@ def _rows(run: Evaluator, rows: Iterable[Sequence[tuple[Any, Expr]]]) -> Entries
 
 
 def _reversed(run: Evaluator, node: Builtin, collection: Any) -> Stream:
-    if is_set(run.peek(run.rvalue(collection, node))) or (isinstance(collection, Stream) and not collection.is_view):
+    value = run.whole(run.rvalue(collection, node), node)
+    if is_set(value) or (isinstance(collection, Stream) and not collection.is_view):
         raise run.refuse(
             f"{node.arguments[0].text} cannot be reversed",
             "write sorted(..., reverse=True), or make a list of it",

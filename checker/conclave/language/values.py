@@ -613,6 +613,7 @@ class _Elements(CollectionView):
 
     def count(self, element: Any) -> int:
         """How often ``element`` is in."""
+        element = int(element) if isinstance(element, float) and element.is_integer() else element
         try:
             return int(self._plain.count(lower(self._type.of, element, is_compared=True)))
         except ModelFault:
