@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import gc
 import os
 import signal
 import subprocess
@@ -55,16 +56,28 @@ def test_out_of_time(kind: str) -> None:
 
 
 def test_out_of_memory() -> None:
-    limits = Limits(memory=1)
+    limits = Limits(seconds=60, memory=1)
     solver = limits.solver()
     hard(solver)
     with pytest.raises(GaveUp, match="out of memory: Z3 needs more than 1 MB"):
         limits.holds(solver)
 
 
+def test_many_questions_leave_the_count_of_memory_as_it_is() -> None:
+    def count_after(questions: int) -> int:
+        for _ in range(questions):
+            solver = Limits().solver()
+            solver.add(z3.BitVec("a", 8) * z3.BitVec("b", 8) == 15)
+            assert Limits().holds(solver)
+        gc.collect()
+        return z3.Z3_get_estimated_alloc_size()
+
+    assert count_after(5) - count_after(100) < 1 << 20
+
+
 def test_memory_is_limited_for_a_while() -> None:
     with memory_limit(1):
-        limits = Limits(memory=1)
+        limits = Limits(seconds=60, memory=1)
         with pytest.raises((GaveUp, z3.Z3Exception), match="memory"):
             solver = limits.solver()
             hard(solver)
@@ -145,6 +158,7 @@ def test_a_question_after_that_is_answered() -> None:
 
 
 def test_nothing_is_left_behind() -> None:
+    assert Limits().holds(Limits().solver())  # the thread of the solvers stays
     threads, files = threading.active_count(), len(os.listdir("/proc/self/fd"))
     for _ in range(3):
         limits = Limits()

@@ -2,11 +2,9 @@
 
 from __future__ import annotations
 
-import os
 from collections.abc import Iterator, Sequence
-from concurrent.futures import ThreadPoolExecutor, wait
+from concurrent.futures import wait
 from dataclasses import dataclass
-from functools import cache
 from typing import Any
 
 import z3
@@ -15,7 +13,7 @@ from conclave.base.deadline import GaveUp, within
 from conclave.bdd.obligations import CLOSURES, Obligation
 from conclave.bdd.simulation import SIMULATES
 from conclave.smt.limits import NO_LIMIT, SEED, Limits
-from conclave.smt.solvers import new_context, session, stoppable
+from conclave.smt.solvers import new_context, session, solver_threads, stoppable
 
 TOGETHER = 32
 """So many questions about one set share a solver, which learns about the set; more would burden it."""
@@ -64,7 +62,7 @@ class _Work:
         self.refuted: list[tuple[int, str]] = []
 
     def do(self, contexts: Sequence[Any]) -> None:
-        begun = [_threads(os.getpid()).submit(self._take_batches, context) for context in contexts]
+        begun = [solver_threads(MOST_THREADS).submit(self._take_batches, context) for context in contexts]
         for one in wait(begun).done:
             one.result()
 
@@ -119,12 +117,6 @@ class _Work:
             self.proved.append(one)
             solver.add([z3.Not(switch) for switch in switches])
         return True
-
-
-@cache
-def _threads(process: int) -> ThreadPoolExecutor:
-    """They stay: Z3's count of its memory loses what a thread has taken last when that thread ends."""
-    return ThreadPoolExecutor(MOST_THREADS, "solver")
 
 
 def _batches(questions: Sequence[Obligation]) -> Iterator[list[Obligation]]:

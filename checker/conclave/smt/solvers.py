@@ -9,6 +9,7 @@ that comes between two questions.
 
 from __future__ import annotations
 
+import os
 from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
@@ -25,7 +26,7 @@ from conclave.base.waiting import result_of
 T = TypeVar("T")
 
 _turns = Turns()
-_worker: ContextVar[ThreadPoolExecutor | None] = ContextVar("worker", default=None)
+_in_session = ContextVar("in_session", default=False)
 _limited: ContextVar[list[Any] | None] = ContextVar("limited", default=None)
 """Under a memory limit: the contexts that are to outlive it."""
 
@@ -33,16 +34,26 @@ _limited: ContextVar[list[Any] | None] = ContextVar("limited", default=None)
 @contextmanager
 def session() -> Iterator[None]:
     """While the block runs, no other thread uses Z3 through Conclave. Sessions may be nested."""
-    if _worker.get() is not None:
+    if _in_session.get():
         yield
         return
-    with _turns.lock, ThreadPoolExecutor(1, "solver") as worker:
+    with _turns.lock:
         _main_context()
-        token = _worker.set(worker)
+        token = _in_session.set(True)
         try:
             yield
         finally:
-            _worker.reset(token)
+            _in_session.reset(token)
+
+
+def solver_threads(count: int) -> ThreadPoolExecutor:
+    """So many threads for Z3. They stay: its count of its memory loses what a thread has taken last when that ends."""
+    return _threads(count, os.getpid())
+
+
+@cache
+def _threads(count: int, process: int) -> ThreadPoolExecutor:
+    return ThreadPoolExecutor(count, "solver")
 
 
 def new_context() -> Any:
@@ -93,6 +104,4 @@ def stoppable(work: Callable[[], T], stop: Callable[[], object]) -> T:
     """What a long call of a solver returns; ``stop`` makes it return early. Raises as ``check`` does."""
     keep_going()
     with session():
-        worker = _worker.get()
-        assert worker is not None
-        return result_of(worker.submit(work), stop)
+        return result_of(solver_threads(1).submit(work), stop)
