@@ -61,3 +61,17 @@ def test_no_cut_breaks_a_rule(tmp_path: Path, system: str) -> None:
                 files.files[name].found = found[random.choice([0, first]) : random.choice([None, last])]
             with suppress(UsageError):
                 assert not breaches(files.read().evidence), (sample, attempt)
+
+
+@pytest.mark.parametrize("system", SYSTEMS)
+def test_no_log_contradicts_itself_wherever_it_begins(tmp_path: Path, system: str) -> None:
+    for sample in some([name for name in SHORT if system_of(name) == system], 2):
+        files = Files(saved(HEALTHY[sample], tmp_path / sample), GROUPS.get(sample, ""))
+        files.read()
+        whole = {name: file.found for name, file in files.files.items()}
+        for first in some(range(max(map(len, whole.values()))), 60):
+            for name, found in whole.items():
+                files.files[name].found = found[first:]
+            with suppress(UsageError):
+                told = [(event.given, event.had, event.has) for log in files.read().nodes.values() for event in log]
+                assert "'both " not in repr(told), (sample, first)

@@ -341,8 +341,8 @@ class _Member(Telling):
 
     def on_no_leader(self, told: Told) -> None:
         if self.role:
-            self.go_on()
-            if "leader" in self.known:
+            is_over = "leader" in self.go_on().given  # the log begins after the step that has lost the leader
+            if "leader" in self.known and not is_over:
                 self.before(leader=told["leader"])
             self.then(leader=None)
             self.after(term=_term(told["term"]))
