@@ -76,12 +76,8 @@ def test_many_questions_leave_the_count_of_memory_as_it_is() -> None:
 
 
 def test_memory_is_limited_for_a_while() -> None:
-    with memory_limit(1):
-        limits = Limits(seconds=60, memory=1)
-        with pytest.raises((GaveUp, z3.Z3Exception), match="memory"):
-            solver = limits.solver()
-            hard(solver)
-            limits.holds(solver)
+    with memory_limit(1), pytest.raises(z3.Z3Exception, match="memory"):
+        [z3.Bool(f"limited{k}") for k in range(100_000)]
     solver = Limits().solver()
     solver.add(z3.Bool("a"))
     assert Limits().holds(solver)

@@ -6,6 +6,7 @@ import random
 from collections import Counter
 
 import pytest
+import z3
 
 from conclave import Anything, Bool, Map, Model, Optional, Param, Range, Var, check, invariant, lemma, rule, when
 from conclave.base.errors import ModelMistake
@@ -17,7 +18,7 @@ from conclave.smt.certificate_check import verify
 from conclave.smt.induction import Induction
 from conclave.smt.limits import Limits
 from conclave.smt.obligations import demand_inductive
-from conclave.smt.spacer import Spacer
+from conclave.smt.spacer import Spacer, _standard
 from conclave.smt.symbolic_engines import SymbolicEngines
 from tests.random_cases import cases
 from tests.random_models import model_of
@@ -126,3 +127,16 @@ def test_no_engine_is_auto():
 def test_a_certificate_gets_an_invariant_where_k_is_greater_than_one(tmp_path):
     run = check(Lock, properties="one", engine="induction", options={"certificate": tmp_path / "one.smt2"})
     assert run.verdict("one").certificate is not None
+
+
+def test_an_invariant_of_spacer_has_only_operators_of_the_standard():
+    declared = "(declare-const a Bool) (declare-const x (_ BitVec 3))"
+    (term,) = z3.parse_smt2_string(f"{declared} (assert (or ((_ bit2bool 1) x) (= x (mkbv a false true))))")
+    x, found = z3.BitVec("x", 3), _standard(term, {})
+    assert "bit2bool" not in found.sexpr() and "mkbv" not in found.sexpr()
+    solver = z3.Solver()
+    solver.add(found != z3.Or(x & 2 == 2, x == z3.If(z3.Bool("a"), z3.BitVecVal(5, 3), z3.BitVecVal(4, 3))))
+    assert solver.check() == z3.unsat
+    solver = z3.Solver()
+    solver.add(found != term)
+    assert solver.check() == z3.unsat

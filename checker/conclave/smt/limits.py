@@ -31,6 +31,11 @@ class Limits(Deadline):
 
     memory: int | None = None
 
+    def demand_room(self) -> None:
+        """Raise ``GaveUp`` if Z3 holds too much already: it may crash if memory ends while it makes a solver."""
+        if self.memory is not None and z3.Z3_get_estimated_alloc_size() >= self.memory << 20:
+            raise GaveUp(self.in_words("memory"))
+
     def solver(self) -> Any:
         """A solver for bit-vectors and Booleans that remembers what it learns and obeys the memory limit."""
         return self._obeying(z3.SolverFor("QF_FD"))

@@ -52,7 +52,7 @@ class Spacer:
             return None
         goal, encoding = self._goal, self._goal.encoding
         found = problem.get_cover_delta(-1, reachable).translate(z3.main_ctx())
-        invariant = simplified(z3.substitute_vars(found, *encoding.now.terms))
+        invariant = _standard(simplified(z3.substitute_vars(found, *encoding.now.terms)), {})
         parts = [] if z3.is_true(invariant) else invariant.children() if z3.is_and(invariant) else [invariant]
         if first_unmet(obligations(goal, invariant_of(goal, parts), encoding.vector("'")), self._limits) is not None:
             return None
@@ -85,3 +85,20 @@ class Spacer:
             steps.append(encoding.relation(instance, after))
         problem.rule(reachable(*then), [reachable(*now), typed, z3.Not(bad), z3.Or(steps).translate(context)])
         return problem, reachable, goes_wrong()
+
+
+def _standard(term: Term, known: dict[int, Term]) -> Term:
+    """A term without Z3's own operators on single bits, which other solvers do not read in a certificate."""
+    if term.get_id() not in known:
+        parts = [_standard(part, known) for part in term.children()]
+        name = term.decl().name() if z3.is_app(term) and parts else ""
+        if name == "bit2bool":
+            (place,) = term.decl().params()
+            found = z3.Extract(place, place, parts[0]) == 1
+        elif name == "mkbv":
+            bits = [z3.If(part, z3.BitVecVal(1, 1), z3.BitVecVal(0, 1)) for part in reversed(parts)]
+            found = z3.Concat(bits) if len(bits) > 1 else bits[0]
+        else:
+            found = term.update(*parts) if name else term
+        known[term.get_id()] = found
+    return known[term.get_id()]

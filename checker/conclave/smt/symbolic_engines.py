@@ -138,6 +138,7 @@ def _within(effort: Effort, work: Callable[[Limits], SymbolicResult]) -> Symboli
     """What an engine answers within limits; ``UNKNOWN`` with the reason where something stops it."""
     limits = Limits(effort.seconds, memory=effort.memory)
     try:
+        limits.demand_room()
         with memory_limit(effort.memory), until(limits):
             return work(limits)
     except (KeyboardInterrupt, Interrupted):
