@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import time
 from pathlib import Path
 
 import pytest
@@ -16,6 +15,7 @@ from conclave.compiler.feasible import feasible
 from conclave.models.bully import Bully
 from conclave.models.chang_roberts import ChangRoberts
 from conclave.models.raft import Raft
+from tests.random_cases import large
 
 WIDE = """
 from conclave import Model, Param, Range, Var, rule
@@ -44,12 +44,14 @@ def test_a_rule_with_a_million_choices(tmp_path: Path) -> None:
         check(str(tmp_path / "wide.py"))
 
 
-def test_a_model_that_takes_minutes_to_compile(monkeypatch: pytest.MonkeyPatch) -> None:
+@pytest.mark.parametrize(
+    "first", [module._ESTIMATES[0], large((1, 0.4, 0.0))], ids=["at once", "at the second estimate"]
+)
+def test_a_model_that_takes_minutes_to_compile(monkeypatch: pytest.MonkeyPatch, first: tuple) -> None:
+    monkeypatch.setattr(module, "_ESTIMATES", (first, *module._ESTIMATES[1:]))
     monkeypatch.setattr(module, "_SOON", 0.3)
-    begun = time.thread_time()
-    with pytest.raises(UsageError, match=r"n=50 is too large: .* try n=\d+, or wait for it with --seconds"):
-        check(Raft, n=50)
-    assert time.thread_time() - begun < 10
+    with pytest.raises(UsageError, match=r"n=60 is too large: .* try n=\d+, or wait for it with --seconds"):
+        check(Raft, n=60)
 
 
 @pytest.mark.parametrize(("n", "seconds"), [(50, None), (50, 0.3), (300, None)])

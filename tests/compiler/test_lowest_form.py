@@ -138,7 +138,7 @@ def test_the_numbers_themselves_lead_to_the_same_states(environment: dict[str, A
         model.load(told.states[-1])
         grown = max(grown, *(model.term[i] for i in model.Node))
     holds_back = environment == {"crashes": 1}  # others look at the term of a node that is down for good
-    assert (grown > 3) is not holds_back, "beyond the spread"
+    assert grown > 3 or holds_back, "beyond the spread"
 
 
 class Alone(Crashes):

@@ -36,8 +36,13 @@ _MANY = 20_000
 """Cells from which on it is estimated at once."""
 
 _SIZES = (2, 3, 4, 5, 6, 8, 10, 12, 16, 20, 24, 32, 48, 64, 100, 200)
-"""Those that are tried for this, as long as it takes no more than ``_TRIAL`` seconds of work."""
-_TRIAL = 0.4
+"""Those that are tried for this."""
+
+_ESTIMATES = ((1, 0.4, 2.0), (4, 2.0, 1.0))
+"""After so many times ``_SOON``, sizes are tried for so many seconds; most models take so many times their estimate.
+
+Small sizes understate how the time grows, so a second estimate looks further.
+"""
 
 
 @contextmanager
@@ -60,7 +65,7 @@ def feasible(model: Model, properties: Sequence[Property], deadline: Deadline) -
         yield
         return
     if sum(len(of.leaves) for of in model.variables.values()) > _MANY:
-        _demand_short(model, properties)
+        _demand_short(model, properties, *_ESTIMATES[0][1:])
     with until(_Foresight(model=model, properties=properties)):
         yield
 
@@ -82,12 +87,13 @@ def too_many_initial(model: Model) -> str:
 
 @dataclass
 class _Foresight(Deadline):
-    """Estimates once, after a while, how long compiling is going to take, and ends what takes too long all the same."""
+    """Estimates, after a while, how long compiling is going to take, and ends what takes too long all the same."""
 
     model: Model = field(kw_only=True)
     properties: Sequence[Property] = field(kw_only=True)
     _begun: float = field(default_factory=time.thread_time)
-    _is_estimated: bool = False
+    _estimates: list[tuple[int, float, float]] = field(default_factory=lambda: [*_ESTIMATES])
+    _is_estimating: bool = False
     _next_look: float = _SOON
     """Seconds since the start, by the clock: to ask for the time of work each time would take long itself."""
 
@@ -97,9 +103,10 @@ class _Foresight(Deadline):
             return
         self._next_look = self.elapsed + _SOON / 4
         worked = time.thread_time() - self._begun
-        if worked > _SOON and not self._is_estimated:
-            self._is_estimated = True
-            _demand_short(self.model, self.properties)
+        if self._estimates and worked > self._estimates[0][0] * _SOON and not self._is_estimating:
+            self._is_estimating = True  # the trials come by here, too
+            _demand_short(self.model, self.properties, *self._estimates.pop(0)[1:])
+            self._is_estimating = False
         if worked > PATIENCE:
             raise UsageError(
                 f"the model has not been compiled within {PATIENCE:.0f} seconds: choose smaller parameters, "
@@ -107,14 +114,14 @@ class _Foresight(Deadline):
             )
 
 
-def _demand_short(model: Model, properties: Sequence[Property]) -> None:
-    """Try smaller sizes, and see how the time grows."""
+def _demand_short(model: Model, properties: Sequence[Property], trial: float, margin: float) -> None:
+    """Try smaller sizes for some seconds, and see how the time grows."""
     name = _scale(model)
     if name is None:
         return
     tried: list[tuple[int, float]] = []
     for size in _SIZES:
-        if size >= model.parameters[name] or sum(seconds for _, seconds in tried) > _TRIAL:
+        if size >= model.parameters[name] or sum(seconds for _, seconds in tried) > trial:
             break
         begun = time.thread_time()
         try:
@@ -128,7 +135,7 @@ def _demand_short(model: Model, properties: Sequence[Property]) -> None:
     ratio = max(1.01, most / less)
     wanted = model.parameters[name]
     seconds = most * float(wanted / large) ** (math.log(ratio) / math.log(large / small))  # at least
-    if 2 * seconds > PATIENCE:  # most models take longer than that
+    if margin * seconds > PATIENCE:
         fitting = large + int(math.log(max(1.0, PATIENCE / 2 / most)) * (large - small) / math.log(ratio))  # at most so
         raise UsageError(
             f"{name}={wanted} is too large: to compile the model would take {_in_words(seconds)} or more; "
