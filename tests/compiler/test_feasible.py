@@ -50,8 +50,8 @@ def test_a_rule_with_a_million_choices(tmp_path: Path) -> None:
 def test_a_model_that_takes_minutes_to_compile(monkeypatch: pytest.MonkeyPatch, first: tuple) -> None:
     monkeypatch.setattr(module, "_ESTIMATES", (first, *module._ESTIMATES[1:]))
     monkeypatch.setattr(module, "_SOON", 0.3)
-    with pytest.raises(UsageError, match=r"n=60 is too large: .* try n=\d+, or wait for it with --seconds"):
-        check(Raft, n=60)
+    with pytest.raises(UsageError, match=r"n=50 is too large: .* try n=\d+, or wait for it with --seconds"):
+        check(Raft, n=50)
 
 
 @pytest.mark.parametrize(("n", "seconds"), [(50, None), (50, 0.3), (300, None)])

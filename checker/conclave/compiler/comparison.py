@@ -340,7 +340,7 @@ def contains(run: Evaluator, container: Any, element: Any, node: Node) -> Expr:
         return run.fits(element, inside, node)[1]
     if isinstance(inside, range):
         return among(run, element, [(from_plain(terms, k), terms.true) for k in inside], node)
-    if is_of(container, MadeSet) or (isinstance(container, Display) and container.kind == "set"):
+    if is_of(container, MadeSet) or is_set_display(container):
         demand_hashable(run, sought(run, element, node), "in a set", node)
     if is_dict(container):
         demand_hashable(run, element, AS_KEY, node)

@@ -5,7 +5,17 @@ from __future__ import annotations
 from typing import Any
 
 from conclave.compiler.evaluator import Evaluator
-from conclave.compiler.symbolic_values import NONE, Box, Cases, Display, MadeSet, Stream, describe, is_of
+from conclave.compiler.symbolic_values import (
+    NONE,
+    Box,
+    Cases,
+    Display,
+    MadeSet,
+    Stream,
+    describe,
+    is_of,
+    is_set_display,
+)
 from conclave.frontend.core import Node
 
 AS_KEY = "as a key of a dict"
@@ -15,8 +25,7 @@ _REMEDY = "write a tuple or a frozenset; a dataclass needs frozen=True"
 def sought(run: Evaluator, element: Any, node: Node) -> Any:
     """What ``in``, ``discard`` and ``remove`` look for in a set: they take a set for a frozenset."""
     content = run.peek(element)
-    is_set = is_of(content, MadeSet) or (type(content) is Display and content.kind == "set")
-    return run.rvalue(element, node) if is_set else element
+    return run.rvalue(element, node) if is_of(content, MadeSet) or is_set_display(content) else element
 
 
 def demand_hashable(run: Evaluator, thing: Any, role: str, node: Node) -> Any:

@@ -83,8 +83,11 @@ def binary(run: Evaluator, symbol: str, left: Any, right: Any, node: Node) -> An
         return _of_sequences(run, symbol, a, b, node)
     if symbol == "|" and is_dict(a) and is_dict(b) and a.cls is None:
         return run.box(dicts.of_pairs(run, b, node, a))
-    are_types = all(isinstance(one, Static) and isinstance(one.value, type | UnionType | None) for one in (a, b))
-    if symbol == "|" and are_types and (a.value, b.value) != (None, None):
+    if (
+        symbol == "|"
+        and all(isinstance(one, Static) and isinstance(one.value, type | UnionType | None) for one in (a, b))
+        and (a.value, b.value) != (None, None)
+    ):
         return Static(a.value | b.value)
     if symbol in "&|^" and is_of(a, types.BoolType) and is_of(b, types.BoolType):
         both = {"&": run.terms.and_, "|": run.terms.or_, "^": lambda x, y: run.terms.not_(run.terms.eq(x, y))}
