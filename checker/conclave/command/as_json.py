@@ -42,6 +42,10 @@ def run_as_dict(run: Run) -> dict[str, Any]:
         result["bounds"] = {cost.what: cost_as_dict(cost) for cost in run.costs}
     if run.chances is not None:
         result["chances"] = chances_as_dict(run.chances)
+    result["unreached"] = [
+        {"file": Position(lines.file, lines.first, 1).short_file, "first": lines.first, "last": lines.last}
+        for lines in run.unreached
+    ]
     result["notes"] = list(run.remarks)
     result["warnings"] = [warning_as_dict(warning) for warning in run.warnings]
     return result

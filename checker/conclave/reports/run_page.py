@@ -3,7 +3,11 @@
 from __future__ import annotations
 
 import inspect
+import linecache
+from collections.abc import Sequence
+from itertools import groupby
 
+from conclave.base.errors import Position
 from conclave.reports.chances_section import chances_section
 from conclave.reports.evidence import chip, evidence_section, mark
 from conclave.reports.markup import NOTHING, Markup, element, join
@@ -12,6 +16,7 @@ from conclave.reports.quantity_words import cost_words, extremes
 from conclave.reports.resources import resource
 from conclave.reports.sequence.svg import sequence_svg
 from conclave.reports.standalone.in_report import Explorer, explorer_of, scripts_of
+from conclave.runs.coverage import UnreachedLines
 from conclave.runs.environment import absent_faults
 from conclave.runs.verdict import Figures, Outcome, RuleFigures, Run, Verdict, grouped
 from conclave.runs.words import doc_words, place_words
@@ -38,6 +43,7 @@ def run_report(run: Run) -> str:
         _verdict_table(run, identities),
         paragraph(_beyond(run)),
         join(paragraph(f"Note: {note}") for note in run.remarks),
+        _unreached_source(run.unreached),
         _costs(run),
         run_figures(run, is_open=run.holds),
         NOTHING if explorer is None else explorer.markup,
@@ -98,6 +104,28 @@ def _beyond(run: Run) -> str:
     if "n" in run.parameters:
         absent.insert(0, f"other numbers of nodes than {run.parameters['n']}")
     return f"Nothing is said here of {', '.join(absent)}." if absent else ""
+
+
+def _unreached_source(unreached: Sequence[UnreachedLines]) -> Markup:
+    """The lines that no reachable step ran, marked among the lines around them."""
+    excerpts = []
+    for file, ranges in groupby(unreached, key=lambda lines: lines.file):
+        marked = {number for lines in ranges for number in range(lines.first, lines.last + 1)}
+        shown = sorted({near for number in marked for near in range(max(1, number - 3), number + 2)})
+        for _, consecutive in groupby(enumerate(shown), key=lambda pair: pair[1] - pair[0]):
+            numbers = [number for _, number in consecutive]
+            rows = [
+                element(
+                    "span",
+                    element("span", str(number), class_="number"),
+                    linecache.getline(file, number).rstrip(),
+                    class_="code-line unreached" if number in marked else "code-line",
+                )
+                for number in numbers
+            ]
+            place = paragraph(place_words(Position(file, min(marked.intersection(numbers)), 1)), "muted")
+            excerpts.append(element("div", place, element("pre", *rows), class_="source"))
+    return join([element("h3", "Lines that no reachable step ran"), *excerpts]) if excerpts else NOTHING
 
 
 def _costs(run: Run) -> Markup:

@@ -17,6 +17,7 @@ from conclave.language.properties import Property, TemporalProperty
 from conclave.language.sizes import Overflow
 from conclave.language.warnings import ModelWarning
 from conclave.runs.claims import plain
+from conclave.runs.coverage import UnreachedLines, coverage_note
 from conclave.runs.pictures import picture
 from conclave.runs.trace import Trace
 
@@ -255,6 +256,8 @@ class Run:
     """The sizes that the author has left open, with values that suffice: "net capacity=4"."""
     warnings: tuple[ModelWarning, ...] = ()
     """Why the verdicts may be about something other than the author of the model meant."""
+    unreached: tuple[UnreachedLines, ...] = ()
+    """After a complete search, the lines of the author's rules that no reachable step ran."""
 
     @property
     def holds(self) -> bool:
@@ -273,6 +276,7 @@ class Run:
             names.setdefault(why, []).append(name)
         return [
             *self.notes,
+            *([coverage_note(self.unreached)] if self.unreached else []),
             *([f"sizes that suffice: {', '.join(self.sizes)}"] if self.sizes else []),
             *(f"not checked ({why}): {', '.join(of)}" for why, of in names.items()),
         ]

@@ -1,0 +1,33 @@
+"""Lines of the author's rules that no reachable step ran."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+from itertools import groupby
+
+from conclave.base.errors import Position
+from conclave.runs.words import place_words
+
+_MOST_SHOWN = 8
+"""Maximum number of line ranges in the note."""
+
+
+@dataclass(frozen=True, order=True)
+class UnreachedLines:
+    """Consecutive lines of a file, from ``first`` to ``last`` inclusive."""
+
+    file: str
+    first: int
+    last: int
+
+
+def coverage_note(unreached: Sequence[UnreachedLines]) -> str:
+    """The note that names the lines: ``lines that no reachable step ran: vote.py:27, 29-31``."""
+    places = []
+    for file, ranges in groupby(unreached[:_MOST_SHOWN], key=lambda lines: lines.file):
+        for index, lines in enumerate(ranges):
+            start = str(lines.first) if index else place_words(Position(file, lines.first, 1))
+            places.append(start if lines.first == lines.last else f"{start}-{lines.last}")
+    more = f" and {len(unreached) - _MOST_SHOWN} more (see --json)" if len(unreached) > _MOST_SHOWN else ""
+    return f"lines that no reachable step ran, and so not checked: {', '.join(places)}{more}"
