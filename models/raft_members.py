@@ -13,6 +13,9 @@ their own (``models/mistakes/raft_members.py``).
 With joint consensus any change is possible. An entry with both sets of members comes first. Until it is committed, and
 followed by one with the new set alone, every decision takes a majority of each.
 
+A leader is owed if a majority of the committed members is up. A node that has missed a committed change is no excuse.
+A change that is not committed yet is one, if it leaves no live majority: the nodes that have it already obey it.
+
 By default only members stand for election. A leader that has removed itself and loses its term before that is committed
 then has the longest log and does not stand, so that nobody may ever be elected again: *no dead end* and *progress* are
 unknown. With ``removed_stand`` such a node stands, and they hold.
@@ -53,6 +56,11 @@ def is_majority_up(m: Election, members: Set[int]) -> bool:
         and 2 * sum(j in members and m.alive[j] and m.are_linked(i, j) for j in m.Node) > len(members)
         for i in m.Node
     )
+
+
+def is_informed(m: RaftLog, i: int) -> bool:
+    """Whether a node is up and has every committed entry, so that it knows the committed members or later ones."""
+    return m.alive[i] and not m.lacks(i)
 
 
 class RaftMembers(RaftLog):
@@ -128,9 +136,10 @@ class RaftMembers(RaftLog):
         return (j in self.members_of(i) or self.learners) and super().talks(i, j)
 
     def can_elect(self) -> bool:
-        """Whether a majority of the members is up, whichever live node one asks who they are."""
-        live = any(self.alive[i] for i in self.Node)
-        return live and all(is_majority_up(self, self.members_of(i)) for i in self.Node if self.alive[i])
+        """Whether a majority is up of the committed members, and of the new ones while a change is under way."""
+        return any(is_informed(self, i) for i in self.Node) and all(
+            is_majority_up(self, self.members_of(i)) for i in self.Node if is_informed(self, i)
+        )
 
     def leads(self, i: int) -> bool:
         """Whether node i leads."""
@@ -207,4 +216,6 @@ class RaftJoint(RaftMembers):
         return (j in self.old_of(i) and RaftLog.talks(self, i, j)) or super().talks(i, j)
 
     def can_elect(self) -> bool:
-        return super().can_elect() and all(is_majority_up(self, self.old_of(i)) for i in self.Node if self.alive[i])
+        return super().can_elect() and all(
+            is_majority_up(self, self.old_of(i)) for i in self.Node if is_informed(self, i)
+        )

@@ -43,6 +43,12 @@ CORRECTIONS = (
     Correction("RaftMembers", "8c74324", f"nothing is owed without a majority of the members, and {_IN_VAIN}", False),
     Correction("Raft", "8c74324", _IN_VAIN, changes_steps=False),
     Correction("Lease", "8c74324", _IN_VAIN, changes_steps=False),
+    Correction(
+        "RaftMembers",
+        "380a40f",
+        "a node that has missed a committed change of the members does not excuse the cluster from electing a leader",
+        changes_steps=False,
+    ),
 )
 
 
