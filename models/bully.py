@@ -65,7 +65,7 @@ class Kind(Enum):
 
 def piles_up(m: Election) -> bool:
     """Whether links may fail so that there are elections without end."""
-    return m.partitions == UNLIMITED or m.broken_links != 0 or (m.__has_cut_links__ and m.cut_links != 0)
+    return m.partitions == UNLIMITED or m.broken_links != 0 or m.cut_links != 0
 
 
 class Bully(Election):

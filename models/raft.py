@@ -63,7 +63,6 @@ from conclave import (
     temporal,
     when,
 )
-from conclave.language.additions import added
 from conclave.language.properties import told_by
 from conclave.language.rules import RuleKind
 from conclave.specs.proofs import ProofIn
@@ -128,7 +127,6 @@ class Raft(Election):
     voters = Map(Election.Node, Range(lambda m: m.n + 1), initial=lambda m: m.n)  # how many members vote: all
     votes = Map(Election.Node, Set(Election.Node))  # what a candidate has got
     was_wished = Map(Election.Node, Bool)  # it stands since the leader hands over (campaignTransfer)
-    __has_was_wished__ = added("was_wished")
     early_timeouts_left: int
     take_overs_left: int
     net = Network(
@@ -174,8 +172,7 @@ class Raft(Election):
             when(self.take_overs_left > 0)
             self.take_overs_left -= 1
         self.stand(i)
-        if self.__has_was_wished__:
-            self.was_wished[i] = True
+        self.was_wished[i] = True
 
     @rule(i=Election.Node, j=Election.Node)
     def heartbeat(self, i: int, j: int) -> None:
@@ -194,8 +191,7 @@ class Raft(Election):
     def on_request(self, i: int, sender: int, message: Record) -> None:
         """A node is asked for its vote, or whether it would vote."""
         when(message.kind == Kind.VOTE or message.kind == Kind.PRE_VOTE)
-        is_wished = self.__has_was_wished__ and self.was_wished[sender]
-        if message.term <= self.term[i] or is_wished or not self.is_in_lease(i):
+        if message.term <= self.term[i] or self.was_wished[sender] or not self.is_in_lease(i):
             if message.kind == Kind.VOTE:
                 self.on_vote_request(i, sender, message)
             else:
@@ -279,8 +275,7 @@ class Raft(Election):
         """A node asks all others for their votes."""
         self.role[i] = role
         self.leader[i] = None
-        if self.__has_was_wished__:
-            self.was_wished[i] = False
+        self.was_wished[i] = False
         self.votes[i] = {i}
         self.tell_all(i, kind, term)
 

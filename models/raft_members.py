@@ -43,7 +43,6 @@ from conclave import (
     temporal,
     when,
 )
-from conclave.language.additions import added
 from conclave.language.rules import RuleKind
 from conclave.models.raft_log import RaftLog, Role
 
@@ -70,7 +69,6 @@ class RaftMembers(RaftLog):
     lease = Param(True, "whether a node that hears from a leader ignores vote requests")
     learners = Param(False, "whether the leader sends the log to all other nodes, too")
     removed_stand = Param(False, "whether a node that is no member stands while it has entries that others lack")
-    __has_removed_stand__ = added("removed_stand")
 
     from_clients = ("write", "change")
 
@@ -128,7 +126,7 @@ class RaftMembers(RaftLog):
         return 2 * len(nodes & members) > len(members)
 
     def stand(self, i: int) -> None:
-        when(i in self.members_of(i) or (self.__has_removed_stand__ and self.removed_stand and len(self.log[i]) > 0))
+        when(i in self.members_of(i) or (self.removed_stand and len(self.log[i]) > 0))
         super().stand(i)
 
     def talks(self, i: int, j: int) -> bool:

@@ -115,8 +115,8 @@ class Ring(Election):
         Every node holds one, and each fault that is no crash may add one; each of these may announce somebody who is
         down to all others, so that they hold another one, once for each crash. A cut does both, for every node.
         """
-        cuts = sum(max(bound, 0) for bound in (self.partitions, self.broken_links))
-        cuts += (max(self.cut_links, 0) if self.__has_cut_links__ else 0) + int(self.links == Topology.ANY)
+        cuts = sum(max(bound, 0) for bound in (self.partitions, self.broken_links, self.cut_links))
+        cuts += int(self.links == Topology.ANY)
         faults = sum(max(bound, 0) for bound in (self.restarts, self.wrong_suspicions, self.duplicates))
         elections = self.n * (1 + cuts) + faults
         return elections * (1 + ((max(self.crashes, 0) + cuts) * (self.n - 1) if self.has_bound() else 0))

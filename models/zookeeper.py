@@ -53,7 +53,6 @@ from conclave import (
     within,
 )
 from conclave.errors import UsageError
-from conclave.language.additions import added
 
 Heard = Any
 """For each server, what it has heard from each."""
@@ -180,8 +179,7 @@ class Zookeeper(Election):
             self.leaders[i][sender] = note
             if note.round == self.round[i]:
                 self.votes[i][sender] = note
-            now = self.joins_this_round(i, note) if self.__has_round__ else Zookeeper.joins_this_round(self, i, note)
-            if now or self.joins(i, self.leaders, note):
+            if self.joins_this_round(i, note) or self.joins(i, self.leaders, note):
                 self.round[i] = note.round
                 self.vote[i] = self.voted(note)
                 self.settle(i)
@@ -203,20 +201,9 @@ class Zookeeper(Election):
         self.votes[i][voter] = note
         self.waiting[i] = self.is_majority(self.supporters(i, self.votes, self.note(i)))
 
-    __has_round__ = added("joins_this_round")
-    __has_names__ = added("names")
-
     def joins_this_round(self, i: int, note: Record) -> bool:
         """Whether a majority of this round has the same leader. Those who follow may name different epochs."""
-        alike = sum(
-            self.agrees(self.votes[i][j], note)
-            or (
-                self.names(self.votes[i][j], note)
-                if self.__has_names__
-                else Zookeeper.names(self, self.votes[i][j], note)
-            )
-            for j in self.Node
-        )
+        alike = sum(self.agrees(self.votes[i][j], note) or self.names(self.votes[i][j], note) for j in self.Node)
         return bool(note.round == self.round[i] and self.is_majority(alike) and self.is_led(i, self.votes, note))
 
     def names(self, a: Record | None, b: Record) -> bool:

@@ -16,6 +16,7 @@ from typing import Any
 from conclave.base.errors import ModelMistake, Position
 from conclave.base.stack import make_room
 from conclave.language.domains import Domain
+from conclave.language.shipped_additions import GUARDED_TREE
 from conclave.language.source_places import LIBRARIES, SHIPPED, is_tool
 
 CODE_LOCK = threading.RLock()
@@ -179,6 +180,8 @@ def source_of(function: Callable[..., Any]) -> FunctionSource:
         raise ModelMistake(
             f"{function.__name__} has a decorator that changes it", "keep to the decorators of the language", place
         )
+    if hasattr(function, GUARDED_TREE):
+        return FunctionSource(function, getattr(function, GUARDED_TREE), file)
     linecache.checkcache(file)
     text = "".join(linecache.getlines(file, function.__globals__))
     if not text:

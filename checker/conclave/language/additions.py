@@ -4,6 +4,8 @@ A base class lists the names of each addition: ``__has_hangs__ = added("hangs", 
 one of these names for something of its own, the addition is *withdrawn* from it: its steps are gone, the model's name
 inherits nothing, and ``__has_hangs__`` is False, so that the older methods of the base class keep off the names.
 
+A shipped model has neither the lists nor the flags in its text: ``shipped_additions`` supplies both.
+
 A model *asks* for an addition, and then overrides its names as it does all others, if it uses one that it does not
 define, calls one by ``super()``, or marks one with ``@override``.
 
@@ -31,6 +33,7 @@ from conclave.language.own_code import (
     uses_in,
 )
 from conclave.language.params import Parameter
+from conclave.language.shipped_additions import guard_uses, names_gained_by
 from conclave.language.warnings import ModelWarning
 
 _ADDITIONS = "__conclave_additions__"
@@ -86,6 +89,9 @@ def is_on_request(cls: type, parameter: str) -> bool:
 
 def withdraw(cls: type) -> None:
     """Decide which additions a class has, and note the members of its bases that it does not inherit."""
+    if _ADDITIONS not in vars(cls):
+        for name in names_gained_by(cls):
+            Addition((name,), None).__set_name__(cls, f"__has_{name}__")
     members: set[tuple[type, str]] = set()
     for addition in additions_of(cls):
         taken = addition.taken_in(cls)
@@ -94,6 +100,7 @@ def withdraw(cls: type) -> None:
             setattr(cls, addition.flag, has_it)
         if has_it:
             continue
+        guard_uses(cls, addition.names)
         bases = [base for base in cls.__mro__ if base not in addition.heirs(cls)]
         members |= {(base, name) for base in bases for name in _gone(base, addition, taken)}
         for name, heir in taken.items():
@@ -105,7 +112,7 @@ def withdraw(cls: type) -> None:
 def _is_asked(cls: type, addition: Addition, taken: Mapping[str, type]) -> bool:
     """Whether a model that defines names of an addition was written with the addition in mind."""
     heirs = addition.heirs(cls)
-    authors = list(filter(is_authors, heirs))  # a shipped model guards its uses, as the base class does
+    authors = list(filter(is_authors, heirs))  # the uses in a shipped model are guarded
     uses = [use for function in functions_of(authors) for use in uses_in(function) if use.name in addition.names]
     values = [value for heir in authors for value in vars(heir).values()]
     declared = {name for value in values if isinstance(value, Domain) for name in names_declared_with(value)}

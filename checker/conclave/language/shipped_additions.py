@@ -1,0 +1,113 @@
+"""Names that shipped models have gained since a release, which a user's subclass may use for something else.
+
+The text of a shipped model uses such a name like any other. When a subclass takes the name (see ``additions``), the
+functions that use it are replaced by guarded versions, which mean the same in all other models:
+
+    self.names(a, b)          ->  self.names(a, b) if self.__has_names__ else Zookeeper.names(self, a, b)
+    self.was_wished[i]        ->  self.was_wished[i] if self.__has_was_wished__ else False
+    self.was_wished[i] = ...  ->  if self.__has_was_wished__: self.was_wished[i] = ...
+"""
+
+from __future__ import annotations
+
+import ast
+import linecache
+import sys
+from collections.abc import Collection, Mapping
+from functools import cache
+from types import CodeType, FunctionType
+from typing import Any
+
+from conclave.language.names_read import names_in
+
+GAINED: dict[str, dict[str, int | None]] = {
+    "conclave.models.bully": {"cut_links": 0},
+    "conclave.models.raft": {"was_wished": False},
+    "conclave.models.raft_members": {"removed_stand": False},
+    "conclave.models.ring": {"cut_links": 0},
+    "conclave.models.zookeeper": {"joins_this_round": None, "names": None},
+}
+"""For each module, the new names that its older functions use. The module or the environment defines them.
+
+A variable or parameter has the value at which it has no effect, a method has None.
+"""
+
+GUARDED_TREE = "__conclave_guarded_tree__"
+"""The attribute in which a guarded function keeps its syntax tree, since its file has the text without guards."""
+
+
+def names_gained_by(cls: type) -> list[str]:
+    """The new names that a class defines itself, if it is a shipped model."""
+    return [name for name in GAINED.get(cls.__module__, ()) if name in vars(cls)]
+
+
+def guard_uses(cls: type, names: Collection[str]) -> None:
+    """Guard the functions of a model's shipped bases, and of their modules, that use one of ``names``."""
+    modules = [sys.modules[base.__module__] for base in cls.__mro__ if base.__module__ in GAINED]
+    for holder in (*cls.__mro__, *modules):
+        for attribute, function in list(vars(holder).items()):
+            if isinstance(function, FunctionType) and not hasattr(function, GUARDED_TREE):
+                gained = set(GAINED.get(function.__module__, ())).intersection(names)
+                if gained and not gained.isdisjoint(names_in(function.__code__)):
+                    setattr(holder, attribute, _guarded(function))
+
+
+@cache
+def _guarded(function: FunctionType) -> FunctionType:
+    """A guarded copy of a function. The original stays unchanged, because the front end caches by function."""
+    code = function.__code__
+    module = ast.parse("".join(linecache.getlines(code.co_filename)))
+    (tree,) = (
+        node
+        for node in ast.walk(module)
+        if isinstance(node, ast.FunctionDef)
+        and (node.decorator_list[0] if node.decorator_list else node).lineno == code.co_firstlineno
+    )
+    class_name = function.__qualname__.rpartition(".")[0]
+    _Guards(code.co_varnames[0], GAINED[function.__module__], class_name).visit(tree)
+    # The whole module is compiled, so that super() has its class around it.
+    compiled = compile(ast.fix_missing_locations(module), code.co_filename, "exec", dont_inherit=True)
+    for name in function.__qualname__.split("."):
+        (compiled,) = (inner for inner in compiled.co_consts if isinstance(inner, CodeType) and inner.co_name == name)
+    copy = FunctionType(compiled, function.__globals__, function.__name__, function.__defaults__, function.__closure__)
+    copy.__annotations__ = function.__annotations__
+    vars(copy).update(vars(function), **{GUARDED_TREE: tree})
+    return copy
+
+
+class _Guards(ast.NodeTransformer):
+    """Puts each use of a new name under its flag.
+
+    model: the function's name for the model, such as ``self``.
+    names: the module's entry in ``GAINED``.
+    class_name: the class whose methods are called if a subclass has taken their names.
+    """
+
+    def __init__(self, model: str, names: Mapping[str, int | None], class_name: str) -> None:
+        self._model, self._names, self._class_name = model, names, class_name
+
+    def visit(self, node: ast.AST) -> Any:
+        match node:
+            case ast.Assign(targets=[target]) | ast.AugAssign(target=target) if name := self._new_name(target):
+                node.value = self.visit(node.value)
+                return ast.copy_location(ast.If(self._flag(name), [node], []), node)
+            case ast.Call(func=ast.Attribute() as method) if name := self._new_name(method):
+                node.args = [self.visit(argument) for argument in node.args]
+                original = ast.Attribute(ast.Name(self._class_name, ast.Load()), name, ast.Load())
+                call = ast.Call(original, [ast.Name(self._model, ast.Load()), *node.args], node.keywords)
+                return ast.copy_location(ast.IfExp(self._flag(name), node, call), node)
+            case ast.Attribute() | ast.Subscript() if name := self._new_name(node):
+                return ast.copy_location(ast.IfExp(self._flag(name), node, ast.Constant(self._names[name])), node)
+        return self.generic_visit(node)
+
+    def _new_name(self, node: ast.AST) -> str | None:
+        """The new name in ``self.name`` or ``self.name[...]``; None for any other expression."""
+        match node:
+            case ast.Subscript(value=value):
+                return self._new_name(value)
+            case ast.Attribute(value=ast.Name(id=self._model), attr=name) if name in self._names:
+                return name
+        return None
+
+    def _flag(self, name: str) -> ast.expr:
+        return ast.Attribute(ast.Name(self._model, ast.Load()), f"__has_{name}__", ast.Load())
