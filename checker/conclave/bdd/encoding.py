@@ -237,29 +237,9 @@ class Encoding:
         return {one: new for one, new in updates.items() if new is not one.expr}, sends
 
     def is_about_capacity(self, check: Check) -> bool:
-        """Whether a check demands nothing but room on a link that is a set."""
-        waiting, found = [check.holds], False
-        for expr in waiting:  # which grows meanwhile
-            if expr.op is Op.ITE:
-                waiting += expr.args[1:]
-            elif expr.op is Op.LT and expr.args[1].is_const:
-                found |= any(self._is_link(queue, expr.args[1].data) for queue in _measured(expr.args[0]))
-        return found
-
-    def _is_link(self, queue: Expr, capacity: int) -> bool:
-        is_full = Terms.shape(queue)[1] == capacity
-        return is_full and any(one.op is Op.FIFO_CELL and one.data[0] in self.alphabets for one in spine(queue))
-
-
-def _measured(length: Expr) -> list[Expr]:
-    """The queues whose length a number is, one in each case."""
-    cases = dict.fromkeys([length])
-    waiting = [length]
-    for expr in waiting:
-        new = [arg for arg in (expr.args[1:] if expr.op is Op.ITE else ()) if arg not in cases]
-        cases |= dict.fromkeys(new)
-        waiting += new
-    return [expr.args[0] for expr in cases if expr.op is Op.LENGTH]
+        """Whether a check is the compiler's own for a free slot on a link that is a set."""
+        queues = () if check.room_in is None else spine(check.room_in)
+        return any(queue.op is Op.FIFO_CELL and queue.data[0] in self.alphabets for queue in queues)
 
 
 def spine(queue: Expr) -> list[Expr]:

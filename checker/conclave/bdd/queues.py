@@ -10,6 +10,10 @@ from conclave.bdd.variables import Role, Unsupported, Variable, Variables
 from conclave.compiler.expr import Expr, Kind, Op, Terms, all_below, descend
 from conclave.compiler.rebuild import made_of
 
+UNBOUNDED = 2**61
+"""The upper bound of the length of a link without a capacity. Sets can only compare such a length with a constant."""
+COUNTS = "the model counts the messages on a link without a capacity, or looks at their order"
+
 Entry = tuple[Expr, Expr]
 """Whether an element is there, and the packed element."""
 
@@ -73,6 +77,11 @@ class Lowering:
         return known[root]
 
     def _translate(self, expr: Expr, args: list[Any]) -> Any:
+        if expr.op in (Op.EQ, Op.LT, Op.LE) and {arg.op for arg in expr.args} == {Op.LENGTH, Op.CONST}:
+            return self._length_compared(expr)
+        for arg, value in zip(expr.args, args, strict=True):
+            if arg.op is Op.LENGTH and arg.high == UNBOUNDED and not value.is_const:
+                raise Unsupported(COUNTS)
         if expr.kind is Kind.FIFO:
             return self._queue(expr, args)
         match expr.op:
@@ -82,8 +91,6 @@ class Lowering:
                 return self._length(expr.args[0], args[0])
             case Op.ITEM:
                 return self._item(expr, *args)
-            case Op.EQ | Op.LT | Op.LE if {arg.op for arg in expr.args} == {Op.LENGTH, Op.CONST}:
-                return self._length_compared(expr)
             case Op.AND | Op.OR if self._alphabets:
                 args = self._over_members(expr, args)
         return made_of(self._terms, expr, args)

@@ -2,14 +2,16 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Container, Iterator, Mapping, Sequence
+from contextlib import contextmanager
 from dataclasses import dataclass
 
 from conclave.bdd.claims import Claim, about_runs, about_states
-from conclave.bdd.encoding import Encoding, links_of
+from conclave.bdd.encoding import Encoding, links_of, spine
+from conclave.bdd.queues import COUNTS, UNBOUNDED
 from conclave.bdd.variables import Role, Unsupported
 from conclave.compiler.compile import compile_model
-from conclave.compiler.expr import Expr, Kind, Op, Terms, all_below, cell_of
+from conclave.compiler.expr import Expr, Op, Terms, cell_of
 from conclave.compiler.system import TransitionSystem
 from conclave.language.counters import kinds_of
 from conclave.language.formula import Formula
@@ -53,10 +55,7 @@ class Subject:
         for one in encoding.variables.read_by(roots) if self.open_links else ():
             is_loop = one.role is Role.AT_LEAST and one.index == SLOTS - 1
             if one.cell in self.open_links and (is_loop or one.role in (Role.PEEK, Role.LENGTH)):
-                raise Unsupported(_COUNTS)
-
-
-_COUNTS = "the model counts the messages on a link without a capacity, or looks at their order"
+                raise Unsupported(COUNTS)
 
 
 def room_for(model: Model) -> int:
@@ -71,8 +70,11 @@ def subject_of(
     networks = [size.name for size in open_sizes(model) if has_sets and size.name in model.networks]
     if room is not None:
         model = that_counts_on(model, room)
-    terms = _Watchful()
-    system = compile_model(resized(model, dict.fromkeys(networks, SLOTS)) if networks else model, list(states), terms)
+    if networks:
+        model = resized(model, dict.fromkeys(networks, SLOTS))
+    terms = _OpenLinkTerms(_cells_of(model, networks))
+    states = [prop for prop in states if prop.is_plain or not has_sets]  # others are not proved, and may read slots
+    system = compile_model(model, states, terms)
     claims = {one.name: about_states(of, one.scope) for one, of in zip(states, system.predicates, strict=True)}
     refused = {}
     for name, claim in runs.items():
@@ -81,40 +83,61 @@ def subject_of(
         except Unsupported as problem:
             refused[name] = str(problem)
     links = frozenset(link for link in links_of(system) if system.cells[link].variable in networks)
-    if links and not links.isdisjoint(terms.counted()):
-        raise Unsupported(_COUNTS)
+    if terms.is_indexed:
+        raise Unsupported(COUNTS)
+    filled = (check.room_in for step in system.instances for check in step.checks if check.room_in is not None)
+    if links and any(terms.is_open(queue) and _refills(queue) for queue in filled):
+        raise Unsupported(f"a step empties a link without a capacity, and sends more than {SLOTS} messages on it")
     return Subject(system, claims, refused, has_sets, room, links)
 
 
-class _Watchful(Terms):
-    """Notes the numbers whose bounds have decided a comparison: that of a count may be the capacity of a link."""
+class _OpenLinkTerms(Terms):
+    """Builds expressions in which the links of some networks have no capacity.
 
-    def __init__(self) -> None:
-        self._bounded: dict[Expr, None] = {}
+    Their lengths have no bound that could decide a comparison. They still have ``SLOTS`` slots, which stand for all
+    messages only in a quantifier; ``is_indexed`` records whether anything else has read a slot behind the head.
+    """
+
+    def __init__(self, cells: set[int | None]) -> None:
         super().__init__()
+        self._cells, self._is_quantifying, self.is_indexed = cells, False, False
+        self._is_open_by_queue: dict[Expr, bool] = {}
 
-    def eq(self, a: Expr, b: Expr) -> Expr:
-        return self._noted(super().eq(a, b), a, b)
+    def is_open(self, queue: Expr) -> bool:
+        """Whether a queue is made from a link without a capacity."""
+        if not self._cells:
+            return False
+        if queue not in self._is_open_by_queue:
+            self._is_open_by_queue[queue] = any(cell_of(part) in self._cells for part in spine(queue))
+        return self._is_open_by_queue[queue]
 
-    def lt(self, a: Expr, b: Expr) -> Expr:
-        return self._noted(super().lt(a, b), a, b)
+    def longest(self, queue: Expr) -> int:
+        return UNBOUNDED if self.is_open(queue) else super().longest(queue)
 
-    def le(self, a: Expr, b: Expr) -> Expr:
-        return self._noted(super().le(a, b), a, b)
+    @contextmanager
+    def quantifying(self) -> Iterator[None]:
+        before, self._is_quantifying = self._is_quantifying, True
+        try:
+            yield
+        finally:
+            self._is_quantifying = before
 
-    def _noted(self, found: Expr, a: Expr, b: Expr) -> Expr:
-        if found.is_const and a is not b:
-            self._bounded |= dict.fromkeys(one for one in (a, b) if one.args)
-        return found
+    def item(self, queue: Expr, index: Expr) -> Expr:
+        self.is_indexed |= not self._is_quantifying and index is not self.int(0) and self.is_open(queue)
+        return super().item(queue, index)
 
-    def counted(self) -> set[int | None]:
-        """The queues on whose capacity these bounds may depend: by a length, or by a sum over their slots."""
-        numbers, summed = list(self._bounded), list[Expr]()
-        seen = set(numbers)
-        for expr in numbers:  # which grows meanwhile
-            summed += [expr] if expr.op is Op.LENGTH else expr.args if expr.op is Op.ADD else []
-            new = [arg for arg in expr.args if arg.kind is Kind.INT and arg not in seen and expr.op is not Op.ITEM]
-            seen.update(new)
-            numbers += new
-        lengths = [expr for expr in all_below(summed) if expr.op is Op.LENGTH]
-        return {cell_of(expr) for expr in all_below(lengths) if expr.op is Op.FIFO_CELL}
+
+def _cells_of(model: Model, names: Container[str]) -> set[int | None]:
+    """The cells of some variables: the compiler numbers the leaves of all variables in their order."""
+    owners = (name for name, declared in model.variables.items() for _ in declared.leaves)
+    return {cell for cell, name in enumerate(owners) if name in names}
+
+
+def _refills(queue: Expr) -> bool:
+    """Whether a step may have emptied a link and then filled all its slots: sets would miss a further message."""
+    lengths: dict[Expr, int] = {}
+    for part in sorted(spine(queue), key=lambda part: part.number):  # arguments come first
+        known = [lengths[arg] for arg in part.args if arg in lengths]
+        if known or part.op is Op.FIFO_EMPTY:
+            lengths[part] = max(known, default=0) + (part.op in (Op.PUSH, Op.PREPEND))
+    return lengths.get(queue, 0) >= SLOTS

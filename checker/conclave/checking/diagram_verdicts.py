@@ -11,6 +11,7 @@ from conclave.base.errors import ModelMistake, UsageError
 from conclave.bdd.confirm import Script, proof_in, verify
 from conclave.bdd.prover import BYTES_PER_NODE, Proved, Prover, Refuted
 from conclave.bdd.questions import Confirmation
+from conclave.bdd.queues import COUNTS
 from conclave.bdd.subject import Subject, room_for, subject_of
 from conclave.bdd.variables import Unsupported
 from conclave.checking.certificates import put_certificate
@@ -106,7 +107,7 @@ class DiagramRun:
                 yield subject_of(model, chosen.states, _formulas(model, chosen), has_sets, most)
             except Unsupported as problem:
                 self._notes.append(f"links are not taken for sets: {problem}")
-            except ModelMistake:  # larger types than the author's may not fit; a mistake of the model shows below
+            except ModelMistake:  # larger types or unbounded counts may not fit; a mistake of the model shows below
                 continue
         yield subject_of(model, chosen.states, _formulas(model, chosen), False, None)
 
@@ -199,7 +200,11 @@ def checked_certificate(text: str, model: Model, origin: Origin, limits: Limits)
         chosen = choose(model, [origin.property])
         if chosen.left_out or not all(one.is_plain for one in chosen.states):
             return CertificateCheck(False, f"{origin.property} is not proved so of this configuration")
-        subject = subject_of(model, chosen.states, _formulas(model, chosen), bool(proof.alphabets), room)
+        try:
+            subject = subject_of(model, chosen.states, _formulas(model, chosen), bool(proof.alphabets), room)
+        except ModelMistake:  # unless the model itself has the mistake, a count without a bound is too large for it
+            subject_of(model, chosen.states, _formulas(model, chosen), False, room)
+            raise Unsupported(COUNTS) from None
     except (NotSmtLib, Unsupported) as problem:
         return CertificateCheck(False, f"the certificate cannot be read: {problem}")
     if subject.refused or (chosen.errors and subject.may_overflow):

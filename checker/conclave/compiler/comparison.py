@@ -267,8 +267,8 @@ def _equal_sequences(run: Evaluator, a: Any, b: Any, node: Node) -> Expr:
     terms = run.terms
     x, y = (terms.length(one.leaf) if isinstance(one, Value) else count_of(terms, one.entries(terms)) for one in (a, b))
     same = [terms.eq(x, y)]
-    if same[0] is terms.false:
-        return terms.false
+    if same[0] is terms.false or 0 in (x.high, y.high):
+        return same[0]
     for (one, there), (other, also) in zip(_in_order(run, a, node), _in_order(run, b, node), strict=False):
         absent = terms.false if also is terms.true else terms.not_(there)
         same.append(terms.or_(absent, equal(run, one, other, node)))
@@ -350,7 +350,9 @@ def contains(run: Evaluator, container: Any, element: Any, node: Node) -> Expr:
     if is_of(container, (types.BagType, types.FifoType)) or (
         isinstance(container, Display) and container.kind != "record"
     ):
-        return among(run, element, entries_of(run, container), node)
+        with terms.quantifying():
+            entries = entries_of(run, container)
+        return among(run, element, entries, node)
     raise run.refuse(f"in {describe(container)}", "use in with a collection, a range or a domain", node)
 
 

@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import builtins
 from collections.abc import Callable, Container, Iterable, Sequence
+from contextlib import AbstractContextManager, nullcontext
 from typing import Any
 
 from conclave.base.quick_enum import QuickEnum
@@ -498,7 +499,15 @@ class Terms:
             return self.int(0)
         if queue.op is Op.ITE:
             return self.ite(queue.args[0], self.length(queue.args[1]), self.length(queue.args[2]))
-        return self._make(Op.LENGTH, Kind.INT, (queue,), None, 0, self.shape(queue)[1])
+        return self._make(Op.LENGTH, Kind.INT, (queue,), None, 0, self.longest(queue))
+
+    def longest(self, queue: Expr) -> builtins.int:
+        """The upper bound of a queue's length. A subclass may put it above the number of slots."""
+        return self.shape(queue)[1]
+
+    def quantifying(self) -> AbstractContextManager[None]:
+        """Mark a block that reads slots only to ask whether any or all elements have a property."""
+        return nullcontext()
 
     def item(self, queue: Expr, index: Expr) -> Expr:
         """The packed element at ``index``."""

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
 from functools import lru_cache
 from typing import Any
 
@@ -95,6 +96,28 @@ def visit(
         grown = terms.lt(count_of(terms, entries), count_of(terms, run.peek(collection).entries(terms)))
         run.check(terms.not_(grown), "a dict gets a new key while a loop goes through it", node)
     return elements.is_ordered
+
+
+@contextmanager
+def scanned(run: Evaluator, collection: Any, node: Node, is_quantified: bool = True) -> Iterator[Any]:
+    """Yield what a loop is to visit. For ``any`` or ``all``, a queue's slots are read under ``Terms.quantifying``."""
+    if not is_quantified or type(collection) is not Value or not isinstance(collection.type, types.FifoType):
+        yield collection
+        return
+    context = run.context
+    since, writes, first_box = len(context.history), context.writes, next(BOXES)
+    with run.terms.quantifying():
+        elements = listed(run, collection, node)
+    yield elements
+    boxes = (change.of for change in context.history[since:] if isinstance(change.of, Box))
+    if context.writes != writes or any(box.number < first_box for box in boxes):
+        listed(run, collection, node)  # an ordinary read, since a turn may have counted in what it changed
+
+
+@lru_cache(maxsize=4096)
+def _assigns_name(node: Node) -> bool:
+    """Whether an expression assigns a name of the author."""
+    return any(name[0] != "%" for name in core.assigned(node))
 
 
 def is_unsettled(run: Evaluator, collection: Any, since: int, node: Node) -> bool:
@@ -275,7 +298,9 @@ class _Generation:
                 terms.and_(terms.true if self.going_on is None else self.going_on(), there), inside, lambda: None
             )
 
-        if not visit(run, collection, clause.over, turn, self.going_on):
+        with scanned(run, collection, clause.over, self.is_all is not None and not _assigns_name(node)) as elements:
+            is_in_order = visit(run, elements, clause.over, turn, self.going_on)
+        if not is_in_order:
             self.in_order = False
             if not has_order and not self._is_order_free(before, boxes):
                 problem = "what is computed here may go wrong or changes the state, and a set made here has no order"
@@ -312,7 +337,8 @@ class _Generation:
         terms, context, container = run.terms, run.context, run.rvalue(collection, clause.over)
         held = context.cells.held.get(container.leaves)
         if held is None:
-            held = context.cells.held[container.leaves] = packed_elements(terms, container)
+            with terms.quantifying():
+                held = context.cells.held[container.leaves] = packed_elements(terms, container)
         if len(held) < FEW or held[0][0].is_const:
             return None
         unknown = terms.cell(UNKNOWN, 0, max(packed.high for packed, _ in held), Kind.INT)

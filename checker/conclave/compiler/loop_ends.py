@@ -8,7 +8,7 @@ from itertools import product
 from typing import Any
 
 from conclave.compiler.evaluate_expr import value_of
-from conclave.compiler.expr import Expr, Op, cell_of
+from conclave.compiler.expr import Expr, Op, Terms, cell_of
 
 _MOST_STATES = 512
 _EFFORT = 150_000
@@ -49,7 +49,8 @@ class Survivors:
         waiting = [condition]
         while waiting:
             one = waiting.pop()
-            if one.op in (Op.ITEM, Op.ENTRY):
+            is_unbounded = one.op is Op.LENGTH and one.high > Terms.shape(one.args[0])[1]
+            if one.op in (Op.ITEM, Op.ENTRY) or is_unbounded:
                 return False
             if one not in new and one not in self._needed:
                 new.add(one)

@@ -47,7 +47,7 @@ def _place(run: Evaluator, queue: Value, index: Any, node: Node) -> Expr:
     k = from_end(run, run.number(index, node), length)
     inside = terms.and_(terms.le(terms.int(0), k), terms.lt(k, length))
     run.check(inside, "a queue has no element with this index", node)
-    return terms.narrow(k, 0, queue.type.capacity - 1)
+    return terms.narrow(k, 0, terms.longest(queue.leaf) - 1)
 
 
 def sliced(run: Evaluator, queue: Value, bounds: Bounds, is_inside: bool = True) -> Value:
@@ -65,9 +65,8 @@ def sliced(run: Evaluator, queue: Value, bounds: Bounds, is_inside: bool = True)
 
 def push(run: Evaluator, target: Place | Box, packed: Expr, problem: str, node: Node) -> None:
     """Put a packed element at the tail of a queue; a full one is a fault of the model."""
-    terms, queue = run.terms, run.rvalue(target, node)
-    run.check(terms.lt(terms.length(queue.leaf), terms.int(queue.type.capacity)), problem, node)
-    run.update(target, 0, lambda held: terms.push(held, packed), node)
+    run.context.check_room(run.rvalue(target, node).leaf, problem, node.position)
+    run.update(target, 0, lambda held: run.terms.push(held, packed), node)
 
 
 def put(run: Evaluator, target: Place | Box, item: Value, problem: str, node: Node) -> None:

@@ -9,7 +9,7 @@ from conclave.compiler import dicts, sets
 from conclave.compiler.comparison import Entries, is_string
 from conclave.compiler.evaluator import Evaluator
 from conclave.compiler.expr import Expr
-from conclave.compiler.iteration import demand_no_map, listed, visit
+from conclave.compiler.iteration import demand_no_map, listed, scanned, visit
 from conclave.compiler.operators import binary
 from conclave.compiler.sequences import demand_order
 from conclave.compiler.sorting import extreme, in_order
@@ -52,7 +52,8 @@ def _quantify(run: Evaluator, node: Reduce, over: Any, *_: None) -> Value:
         else:
             so_far[0] = terms.or_(so_far[0], terms.and_(present, holds))
 
-    visit(run, over, node.over, note, lambda: so_far[0] if is_all else terms.not_(so_far[0]), is_all)
+    with scanned(run, over, node.over) as elements:
+        visit(run, elements, node.over, note, lambda: so_far[0] if is_all else terms.not_(so_far[0]), is_all)
     return truth(so_far[0])
 
 
