@@ -8,13 +8,14 @@ from functools import cache
 
 import pytest
 
-from conclave.bdd import encoding, questions, queues
+from conclave.base.deadline import GaveUp
+from conclave.bdd import confirm, encoding, questions, queues
 from conclave.bdd.confirm import Script
 from conclave.bdd.proof import Diagram
 from conclave.bdd.prover import Proved, Prover
 from conclave.bdd.subject import subject_of
-from conclave.checking.certificates import check_certificate
 from conclave.checking.engine import ask
+from conclave.checking.verify_certificate import check_certificate
 from conclave.liveness.resolve import resolved
 from conclave.models.bully import Bully
 from conclave.runs.choose import choose
@@ -112,16 +113,34 @@ def test_a_certificate_is_accepted_as_it_was_written_alone(tmp_path) -> None:
         text.replace(line, f"; proof: {json.dumps(data)}"),
         text.replace(line, line[:200]),
         text + "(push 1)(assert true)(check-sat)(pop 1)",
+        text + "(push 1)(assert false)(pop 1)(check-sat)",
+        text + "(assert false)",
     ):
         file.write_text(forged)
         assert not check_certificate(file)[1].accepted
 
 
-def test_another_solver_answers_unsat_throughout() -> None:
-    from conclave.smt.certificate import Origin
-    from conclave.smt.certificate_check import second_word
-    from conclave.smt.smtlib import commands
+def test_cvc5_checks_the_obligations_too(tmp_path, monkeypatch) -> None:
+    pytest.importorskip("cvc5")
+    file = tmp_path / "proof.smt2"
+    ask(Request(Bully(n=2, crashes=1), "bully", ["recovery"], options={"certificate": file}), "bdd")
+    assert "proved by Z3 and cvc5" in check_certificate(file)[1].reason
+    text = file.read_text()
+    line = next(line for line in text.splitlines() if line.startswith("; proof: "))
+    data = json.loads(line.removeprefix("; proof: "))
+    data["arguments"]["recovery"][0]["ranks"].pop()
+    file.write_text(text.replace(line, f"; proof: {json.dumps(data)}"))
+    monkeypatch.setattr(confirm, "ask", lambda *_: questions.Confirmation(1, 1))  # a Z3 that proves anything
+    assert check_certificate(file)[1].reason == "cvc5 answers sat"
+
+
+def test_a_time_limit_that_suffices_for_z3_suffices_for_the_certificate(tmp_path, monkeypatch) -> None:
+    def late(*_):
+        raise GaveUp("out of time")
 
     pytest.importorskip("cvc5")
-    text = Script(proved().subject, proved().proof).certificate(Origin("bully", (), "recovery"))
-    assert "cvc5" in (found := second_word(list(commands(text)), 0, Limits())).reason and found.accepted
+    file = tmp_path / "proof.smt2"
+    ask(Request(Bully(n=2, crashes=1), "bully", ["uniqueness"], options={"certificate": file}), "bdd")
+    monkeypatch.setattr("conclave.smt.script.Apart.call", late)
+    check = check_certificate(file)[1]
+    assert check.accepted and check.reason.endswith("; cvc5 did not decide all obligations: out of time")

@@ -8,7 +8,7 @@ import pytest
 
 from conclave.base.deadline import GaveUp
 from conclave.base.errors import UsageError
-from conclave.checking.certificates import _goal, check_certificate
+from conclave.checking.verify_certificate import _goal, _model, check_certificate
 from conclave.command.main import main
 from conclave.smt.certificate import Origin, certificate
 from conclave.smt.invariant_proof import prove_by_listing
@@ -98,14 +98,14 @@ SAME_RUNS = {
 def test_how_a_step_is_compiled_makes_no_difference(
     written: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("conclave.smt.certificate_check.find_spec", lambda _: None)
+    monkeypatch.setattr("conclave.smt.script.find_spec", lambda _: None)
     others = {**SAME_RUNS, "other runs": STAIRS.replace("self.x += 2", "self.x += 1")}
     models = {name: tmp_path / f"stairs_{k}.py" for k, name in enumerate(others)}
     for name, text in others.items():
         models[name].write_text(text)
     file = tmp_path / "proof.smt2"
     origin = Origin(str(models[written]), (), "low")
-    goal = _goal(origin, origin.model)
+    goal = _goal(origin, _model(origin, origin.model))
     proof = prove_by_listing(goal, Limits())
     file.write_text(certificate(goal, proof.invariant, origin))
     found = {name: check_certificate(file, str(path))[1] for name, path in models.items()}

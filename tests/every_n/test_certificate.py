@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 import z3
 
-from conclave.checking.certificates import check_certificate
+from conclave.checking.verify_certificate import check_certificate
 from conclave.command.main import main
 from conclave.every_n.certificate import certificate
 from conclave.every_n.invariants.goals import goal_of

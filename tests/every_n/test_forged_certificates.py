@@ -74,7 +74,7 @@ def forged(lemmas: list[str]) -> str:
     """The best certificate that there is for some lemmas: each question takes all of them for granted."""
     said = {PROPERTY: statement(GOAL.everywhere, 0)}
     said |= {f"lemma {k}": _read(RULES, one, k) for k, one in enumerate(lemmas, 1)}
-    return "\n".join(_script(RULES, said, [[*said]] * len(said) * (len(RULES.steps) + 1), ()))
+    return _script(RULES, said, [[*said]] * len(said) * (len(RULES.steps) + 1), ()).text()
 
 
 @settings(max_examples=cases(60), deadline=None, derandomize=True, suppress_health_check=[*HealthCheck])

@@ -13,11 +13,12 @@ from conclave.compiler.compile import compile_model
 from conclave.language.parameter_words import bind, parse_parameters
 from conclave.runs.verdict import Outcome
 from conclave.smt.certificate import Origin, certificate, origin_in
-from conclave.smt.certificate_check import CertificateCheck, verify
+from conclave.smt.certificate_check import verify
 from conclave.smt.encoding import Encoding
 from conclave.smt.goal import Goal
 from conclave.smt.invariant_proof import prove_by_listing
 from conclave.smt.limits import Limits
+from conclave.smt.script import CertificateCheck
 from tests.smt.mutants import PROPERTIES
 
 ORIGIN = Origin("chang-roberts", ("n=3",), "one leader")

@@ -11,6 +11,7 @@ import z3
 from conclave import Anything, Bool, Map, Model, Optional, Param, Range, Var, check, invariant, lemma, rule, when
 from conclave.base.errors import ModelMistake
 from conclave.compiler.compile import compile_model
+from conclave.language.properties import Scope
 from conclave.runs.replay import replay
 from conclave.runs.verdict import Outcome
 from conclave.smt.certificate import Origin, certificate
@@ -126,7 +127,13 @@ def test_no_engine_is_auto():
 
 def test_a_certificate_gets_an_invariant_where_k_is_greater_than_one(tmp_path):
     run = check(Lock, properties="one", engine="induction", options={"certificate": tmp_path / "one.smt2"})
-    assert run.verdict("one").certificate is not None
+    assert run.verdict("one").certificate == tmp_path / "one.smt2"
+    system = compile_model(Lock())
+    goal = SymbolicEngines(system).goal(system.predicates[0], Scope.ALWAYS)
+    text = (tmp_path / "one.smt2").read_text()
+    assert verify(text, goal, Limits()).accepted
+    alone = verify(certificate(goal, [], Origin("lock", (), "one")), goal, Limits())
+    assert alone.reason.startswith("consecution of"), "the property alone is not inductive"
 
 
 def test_an_invariant_of_spacer_has_only_operators_of_the_standard():

@@ -18,10 +18,9 @@ from conclave.base.deadline import Deadline, GaveUp, Interrupted, keep_going, ti
 from conclave.compiler.compile import compile_model
 from conclave.language.properties import Scope
 from conclave.models.bully import Bully
-from conclave.smt.certificate_check import second_word
 from conclave.smt.limits import Limits
 from conclave.smt.sat import CadicalSolver, Z3Solver
-from conclave.smt.smtlib import commands
+from conclave.smt.script import ProofScript, Undecided
 from conclave.smt.solvers import check, new_context
 from conclave.smt.spacer import Spacer
 from conclave.smt.symbolic_engines import SymbolicEngines
@@ -56,7 +55,8 @@ def by_cvc5():
         text += f"(assert (or {' '.join(f'v{x}' if x > 0 else f'(not v{-x})' for x in clause)}))"
 
     def ask():
-        assert "did not decide" in second_word(list(commands(f"{text}(check-sat)")), 1, Limits()).reason
+        with pytest.raises(Undecided):
+            ProofScript.read(f"{text}(check-sat)").check_with_cvc5(Limits())
         keep_going()
 
     return ask

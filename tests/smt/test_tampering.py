@@ -18,7 +18,6 @@ from conclave.base.errors import UsageError
 from conclave.compiler.compile import compile_model
 from conclave.compiler.evaluate_expr import evaluate, successors
 from conclave.language.properties import Scope
-from conclave.smt import certificate_check as module
 from conclave.smt.certificate import Origin, certificate, origin_in
 from conclave.smt.certificate_check import verify
 from conclave.smt.encoding import Encoding
@@ -41,7 +40,7 @@ RELAXED = settings(max_examples=cases(120), suppress_health_check=list(HealthChe
 @pytest.fixture(autouse=True)
 def one_solver(monkeypatch: pytest.MonkeyPatch) -> None:
     """What Z3 accepts must be right without a second word."""
-    monkeypatch.setattr(module, "second_word", lambda script, count, limits: module.CertificateCheck(True, ""))
+    monkeypatch.setattr("conclave.smt.script.find_spec", lambda _: None)
 
 
 def stands(text: str) -> bool:

@@ -3,14 +3,11 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Iterator, Sequence
 from typing import Any
-
-import z3
 
 from conclave.base.cores import usable_cores
 from conclave.bdd.encoding import Encoding
-from conclave.bdd.obligations import Obligation, Obligations
+from conclave.bdd.obligations import Obligations
 from conclave.bdd.proof import TITLE, Argument, Diagram, Kind, Proof, Rank
 from conclave.bdd.questions import Confirmation, ask
 from conclave.bdd.simulation import Simulation, leaves_invariant
@@ -18,9 +15,9 @@ from conclave.bdd.subject import Subject
 from conclave.bdd.variables import Unsupported
 from conclave.language.sizes import enlarged
 from conclave.smt.certificate import Origin, header
-from conclave.smt.certificate_check import CertificateCheck
 from conclave.smt.limits import Limits
-from conclave.smt.smtlib import NotSmtLib, commands
+from conclave.smt.script import Obligation, ProofScript, Refused, Undecided, certificate_check
+from conclave.smt.smtlib import NotSmtLib, words
 from conclave.smt.solvers import session
 
 _PROOF = "; proof: "
@@ -53,15 +50,13 @@ class Script:
         """The script as text. The proof stands in it a second time, as data from which it can be made anew."""
         about = {"room": self._subject.room, "sizes": dict(enlarged(self._subject.system.model))}
         data = json.dumps({**about, **_plain(self._proof)}, separators=(",", ":"))
-        lines = [*header(TITLE, origin), _PROOF + data, "(set-logic QF_BV)", *self.preamble]
-        return "\n".join([*lines, "; what is to be shown: unsat throughout", *_asked(self.questions), ""])
+        return self.smtlib.text([*header(TITLE, origin), _PROOF + data])
 
-
-def _asked(questions: Sequence[Obligation]) -> Iterator[str]:
-    for one in questions:
-        yield from ("(push 1)", f'(echo "{one.name.replace(chr(34), chr(39))}")')
-        yield from (f"(assert {part})" for part in one.parts)
-        yield from ("(check-sat)", "(pop 1)")
+    @property
+    def smtlib(self) -> ProofScript:
+        """The script for other solvers."""
+        preamble = ["(set-logic QF_BV)", *self.preamble, "; what is to be shown: unsat throughout"]
+        return ProofScript(preamble, self.questions)
 
 
 # Certificates that are read.
@@ -79,41 +74,38 @@ def proof_in(text: str) -> tuple[Proof, int | None, dict[str, int]]:
         raise NotSmtLib(f"its line '{_PROOF.strip()}' is missing or damaged") from None
 
 
-def verify(text: str, subject: Subject, proof: Proof, limits: Limits) -> CertificateCheck:
-    """Whether the proof in a certificate proves the claims of a subject, and the script itself asks nothing false."""
+@certificate_check
+def verify(text: str, subject: Subject, proof: Proof, limits: Limits) -> str:
+    """Check that the proof in a certificate proves the claims of a subject, and that its script asks nothing false."""
     try:
         if proof.arguments.keys() != subject.claims.keys():
             raise LookupError(", ".join(subject.claims))
-        script, given = Script(subject, proof), list(commands(text))
-        found = script.confirmed(limits)
-        # Another version may compile a step to other terms, so the file need not say the same in the same words.
-        if found.proved == found.count and given != list(commands(script.certificate(Origin("", (), "")))):
-            preamble = [line for name, line in given if name.startswith(("declare-", "define-"))]
-            own = ask(preamble, _read(given), limits, usable_cores())
-            found = found if own.proved == own.count > 0 else own
-    except (NotSmtLib, z3.Z3Exception) as problem:
-        return CertificateCheck(False, f"the certificate cannot be read: {problem}")
+        script, stored = Script(subject, proof), ProofScript.read(text)
+        _demand_proved(script.confirmed(limits))
     except (LookupError, Unsupported) as problem:
-        return CertificateCheck(False, f"the proof does not fit the model: {problem}")
-    if found.stopped is not None:
-        return CertificateCheck(False, f"Z3 did not decide all obligations: {found.stopped}")
-    if found.refuted or not found.count:
-        return CertificateCheck(False, f"an obligation fails: {found.refuted or 'the script has none'}")
+        raise Refused(f"the proof does not fit the model: {problem}") from None
+    # Another version may compile a step to other terms, so the file need not say the same in the same words.
+    if stored != ProofScript.read(script.smtlib.text()):
+        preamble = [command for command in stored.preamble if "set-logic" not in words(command)[:2]]
+        numbered = [
+            Obligation(f"{obligation.name} (question {k} of the script)".lstrip(), obligation.parts)
+            for k, obligation in enumerate(stored.obligations, 1)
+        ]
+        _demand_proved(ask(preamble, numbered, limits, usable_cores()))
     sets = ", for links without a capacity" if proof.alphabets else ""
-    return CertificateCheck(True, f"{found.count} obligations proved by Z3{sets}")
+    try:
+        return script.smtlib.check_with_cvc5(limits) + sets
+    except Undecided as problem:  # cvc5 takes several times as long on diagrams, and a limit may suit Z3 alone
+        if limits.is_interrupted:
+            raise
+        return f"{len(script.questions)} obligations proved by Z3{sets}; {problem}"
 
 
-def _read(script: Sequence[tuple[str, str]]) -> list[Obligation]:
-    found, parts, title = list[Obligation](), list[str](), ""
-    for name, text in script:
-        if name == "echo":
-            title = text.partition('"')[2].rpartition('"')[0]
-        elif name == "assert":
-            parts.append(text.removeprefix("(").lstrip().removeprefix("assert").removesuffix(")"))
-        elif name == "check-sat":
-            found.append(Obligation(f"{title} (question {len(found) + 1} of the script)".lstrip(), tuple(parts)))
-            parts, title = [], ""
-    return found
+def _demand_proved(confirmation: Confirmation) -> None:
+    if confirmation.stopped is not None:
+        raise confirmation.stopped
+    if confirmation.refuted or not confirmation.count:
+        raise Refused(f"an obligation fails: {confirmation.refuted or 'the script has none'}")
 
 
 def _plain(value: Any) -> Any:

@@ -9,7 +9,6 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass
 from typing import Any
 
 import z3
@@ -24,19 +23,12 @@ from conclave.bdd.variables import Variable
 from conclave.compiler import expr as expressions
 from conclave.compiler.expr import Expr
 from conclave.smt.numbers import Number, rebase
+from conclave.smt.script import Obligation
 from conclave.smt.smtlib import symbol
 from conclave.smt.translate import Translator
 
 CLOSURES = "consecution of"
 """How the names of obligations begin that say that no step leaves a set."""
-
-
-@dataclass(frozen=True)
-class Obligation:
-    """Assertions that must not be true together."""
-
-    name: str
-    parts: tuple[str, ...]
 
 
 class _Constants(dict[int, Any]):

@@ -10,9 +10,10 @@ from typing import Any
 import z3
 
 from conclave.base.deadline import GaveUp, within
-from conclave.bdd.obligations import CLOSURES, Obligation
+from conclave.bdd.obligations import CLOSURES
 from conclave.bdd.simulation import SIMULATES
 from conclave.smt.limits import NO_LIMIT, SEED, Limits
+from conclave.smt.script import Obligation
 from conclave.smt.solvers import new_context, session, solver_threads, stoppable
 
 TOGETHER = 32

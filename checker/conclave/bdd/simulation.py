@@ -15,7 +15,6 @@ import z3
 
 from conclave.base.deadline import keep_going
 from conclave.bdd.encoding import Encoding, Step
-from conclave.bdd.obligations import Obligation
 from conclave.bdd.proof import Diagram
 from conclave.bdd.variables import Role, Variable
 from conclave.compiler.expr import Expr, cells_in
@@ -25,6 +24,7 @@ from conclave.runs.interpreter import Interpreter
 from conclave.smt import numbers, queue_slots
 from conclave.smt.numbers import Number, Term
 from conclave.smt.queue_slots import Queue
+from conclave.smt.script import Obligation
 from conclave.smt.smtlib import sort_of, text_of
 from conclave.smt.state_conditions import equals
 from conclave.smt.translate import Translator

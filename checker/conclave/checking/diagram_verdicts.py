@@ -34,8 +34,8 @@ from conclave.runs.replay import ReplayError, replay
 from conclave.runs.request import Request
 from conclave.runs.verdict import Judge, Outcome, Run, Verdict
 from conclave.smt.certificate import Origin
-from conclave.smt.certificate_check import CertificateCheck
 from conclave.smt.limits import Limits
+from conclave.smt.script import CertificateCheck
 from conclave.smt.smtlib import NotSmtLib
 
 CONFIRMATION = 90.0

@@ -23,13 +23,13 @@ def add_to(commands: Any) -> None:
     command.add_argument(
         "--model", metavar="MODEL", help="where the model is now (default: where the certificate says)"
     )
-    command.add_argument("--seconds", type=float, metavar="S", help="time limit in seconds for Z3")
+    command.add_argument("--seconds", type=float, metavar="S", help="time limit in seconds for the solvers")
     command.set_defaults(action=run)
 
 
 def run(chosen: argparse.Namespace) -> int:
     """Do it; the exit status."""
-    from conclave.checking.certificates import check_certificate
+    from conclave.checking.verify_certificate import check_certificate
 
     origin, found = check_certificate(Path(chosen.file), chosen.model, chosen.seconds)
     print(" ".join([chosen.model or origin.model, *origin.parameters]) + f": {origin.property}")

@@ -7,13 +7,14 @@ What is shown of a lemma is the very formula that is assumed elsewhere.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections import defaultdict
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from itertools import chain, count, repeat
 
 import z3
 
-from conclave.base.deadline import GaveUp, until
+from conclave.base.deadline import until
 from conclave.every_n.admitted_forms import admitted
 from conclave.every_n.invariants.answers import impossible
 from conclave.every_n.invariants.lemmas import Lemma
@@ -23,8 +24,8 @@ from conclave.every_n.translation.signature import Term, opened, within
 from conclave.every_n.translation.steps import Rules, Step
 from conclave.every_n.validation.findings import NotValidated
 from conclave.smt.certificate import Origin, header
-from conclave.smt.certificate_check import CertificateCheck, preamble, questions, second_word
 from conclave.smt.limits import Limits
+from conclave.smt.script import QUANTIFIERS, Obligation, ProofScript, Refused, certificate_check, echoed
 from conclave.smt.smtlib import NotSmtLib, commands, defined_name, symbol, words
 
 TITLE = "; Conclave certificate, form 3: lemmas for every number of nodes"
@@ -81,9 +82,10 @@ def _text(
         names[goal], said = PROPERTY, {PROPERTY: statement(goal.everywhere, 0), **said}
     known = [*(lemmas for _, lemmas in answers), *(lemmas for steps in proof.values() for lemmas in steps.values())]
     used = [[names[one] for one in lemmas] for lemmas in known]
-    return "\n".join([*header(title, origin), *_script(rules, said, used, [one for one, _ in answers])]) + "\n"
+    return _script(rules, said, used, [one for one, _ in answers]).text(header(title, origin))
 
 
+@certificate_check
 def verify(
     text: str,
     rules: Rules,
@@ -91,65 +93,56 @@ def verify(
     limits: Limits,
     asked: Sequence[Question] = (),
     validate: Callable[[Sequence[Lemma]], object] = lambda _: None,
-) -> CertificateCheck:
-    """Check a certificate against the model and the property that it names; never raises for a bad one.
+) -> str:
+    """Check a certificate against the model and the property that it names.
 
     goal: a property of states; None for one of runs, of which ``asked`` has to be shown. validate: compares the
     formulas with the model, given the lemmas.
     """
-    try:
-        script = list(commands(text))
-        lemmas = [part.partition(" Bool\n")[2][:-1] for name, part in script if _is_lemma(name, part)]
-        said = {} if goal is None else {PROPERTY: statement(goal.everywhere, 0)}
-        said |= {f"lemma {k + 1}": _read(rules, one, k + 1) for k, one in enumerate(lemmas)}
-        asserted = {f"(assert {symbol(name)})": name for name in said}
-        used = [[asserted[one] for one in question if one in asserted] for question in questions(script)]
-        is_current = any(words(part) == words(TRANSLATION) for _, part in script)
-        if not is_current:  # the questions may be others, or in another order
-            names = [_echo(one) for one in _questions(rules, said, asked)]
-            told = [part for name, part in script if name == "echo"]
-            used = [_used_for(name, told, used) or [*said] for name in names]
-        demanded = list(commands("\n".join(_script(rules, said, used, asked))))
-        if is_current and [words(part) for _, part in demanded] != [words(part) for _, part in script]:
-            return CertificateCheck(False, "it says or asks other things than the model demands")
-        with until(limits):
-            proved = [_needed(preamble(demanded), question) for question in questions(demanded)]
-            if None in proved:
-                return CertificateCheck(False, "Z3 does not find that the lemmas prove the property")
-            validate([Lemma((), one.formula) for one in said.values()])
-    except NotValidated as problem:
-        return CertificateCheck(False, f"the formulas are not known to be what the model does: {problem}")
-    except (NotSmtLib, z3.Z3Exception) as problem:
-        return CertificateCheck(False, f"the certificate cannot be read: {problem}")
-    except GaveUp as problem:
-        return CertificateCheck(False, f"Z3 did not decide all obligations: {problem}")
-    short = [(name, part) for name, part in demanded if name not in ("push", "assert", "check-sat")]
-    for question in proved:
-        short += [("push", "(push 1)"), *(("assert", one) for one in question or ()), ("check-sat", "(check-sat)")]
-    found = second_word(short, len(proved), limits, (("full-saturate-quant", "true"), ("arrays-exp", "true")))
-    anew = "" if is_current else "; an earlier version wrote the file, so only its lemmas were read"
-    return replace(found, reason=found.reason + anew)
-
-
-def _used_for(echo: str, told: Sequence[str], used: Sequence[Sequence[str]]) -> list[str]:
-    """The lemmas that a certificate assumes in the questions with some name."""
-    return list(dict.fromkeys(name for one, names in zip(told, used, strict=False) if one == echo for name in names))
-
-
-def _needed(before: Sequence[str], question: Sequence[str]) -> Sequence[str] | None:
-    """What of a question suffices for the answer "unsat"; None if Z3 does not find it.
-
-    The second solver gets no more than that: it goes astray sooner than Z3 among facts that lead nowhere.
-    """
-    names = [f"part {k}" for k in range(len(question))]
-    parts = [
-        f"(declare-const {symbol(name)} Bool)\n(assert (=> {symbol(name)} {one.removeprefix('(assert')[:-1]}))"
-        for name, one in zip(names, question, strict=True)
+    stored, stored_words = ProofScript.read(text), _words(text)
+    lemmas = [
+        command.partition(" Bool\n")[2][:-1] for keyword, command in commands(text) if _is_lemma(keyword, command)
     ]
-    needed = impossible("\n".join([*before, *parts]), names)
-    if needed is not None:
-        return [one for name, one in zip(names, question, strict=True) if name in needed]
-    return question if impossible("\n".join([*before, *question])) is not None else None
+    said = {} if goal is None else {PROPERTY: statement(goal.everywhere, 0)}
+    said |= {f"lemma {k + 1}": _read(rules, one, k + 1) for k, one in enumerate(lemmas)}
+    names = {symbol(name): name for name in said}
+    used = [[names[part] for part in obligation.parts if part in names] for obligation in stored.obligations]
+    is_current = words(TRANSLATION) in stored_words
+    if not is_current:  # the questions may be others, or in another order
+        assumed = defaultdict[str, dict[str, None]](dict)
+        for obligation, lemma_names in zip(stored.obligations, used, strict=True):
+            assumed[obligation.name] |= dict.fromkeys(lemma_names)
+        used = [[*(assumed[echoed(question.name)] or said)] for question in _questions(rules, said, asked)]
+    demanded = _script(rules, said, used, asked)
+    if is_current and _words(demanded.text()) != stored_words:
+        raise Refused("it says or asks other things than the model demands")
+    with until(limits):
+        cores = [_unsat_core(demanded.preamble, obligation) for obligation in demanded.obligations]
+        try:
+            validate([Lemma((), one.formula) for one in said.values()])
+        except NotValidated as problem:
+            raise Refused(f"the formulas are not known to be what the model does: {problem}") from None
+    anew = "" if is_current else "; an earlier version wrote the file, so only its lemmas were read"
+    return ProofScript(demanded.preamble, cores).check_with_cvc5(limits, QUANTIFIERS) + anew
+
+
+def _words(text: str) -> list[list[str]]:
+    return [words(command) for _, command in commands(text)]
+
+
+def _unsat_core(preamble: Sequence[str], obligation: Obligation) -> Obligation:
+    """The formulas of an obligation that Z3 needs to prove it. Raises ``Refused`` if Z3 finds no proof.
+
+    cvc5 gets no more than these, since irrelevant facts lead it astray sooner than Z3.
+    """
+    parts = {f"part {k}": part for k, part in enumerate(obligation.parts)}
+    tracked = [f"(declare-const |{name}| Bool)\n(assert (=> |{name}| {part}))" for name, part in parts.items()]
+    core = impossible("\n".join([*preamble, *tracked]), [*parts])
+    if core is not None:
+        return replace(obligation, parts=tuple(part for name, part in parts.items() if name in core))
+    if impossible("\n".join([*preamble, *obligation.assertions])) is None:
+        raise Refused("Z3 does not find that the lemmas prove the property")
+    return obligation
 
 
 def statement(formula: Term, number: int) -> Statement:
@@ -182,29 +175,26 @@ def _is_lemma(name: str, command: str) -> bool:
 
 def _script(
     rules: Rules, said: Mapping[str, Statement], used: Sequence[Sequence[str]], asked: Sequence[Question]
-) -> Iterator[str]:
+) -> ProofScript:
     """What is to be shown of the property and its lemmas: each question must be answered by ``unsat``.
 
     used: for each question the names of those that are taken for true, before the step if there is one. asked: what
     has to be shown besides. There, bound variables have names by their place: Z3 may exchange those of equal formulas.
     """
-    yield "(set-logic ALL)"
-    yield TRANSLATION
     every = _questions(rules, said, asked)
     if asked:
         every = [replace(one, formulas=[statement(part, 0).formula for part in one.formulas]) for one in every]
     axioms = [statement(one, 0).formula for one in rules.axioms] if asked else rules.axioms
     everything = [formula for one in every for formula in one.formulas]
-    yield from _declarations([*rules.axioms, *(one.formula for one in said.values()), *everything])
-    for name, lemma in said.items():
-        yield f"(define-fun {symbol(name)} () Bool\n{lemma.formula.sexpr()})"
+    declarations = _declarations([*rules.axioms, *(one.formula for one in said.values()), *everything])
+    definitions = [f"(define-fun {symbol(name)} () Bool\n{lemma.formula.sexpr()})" for name, lemma in said.items()]
     at_first = {f"{rules.initially.name} keeps: {name}" for name in said}
-    for one, known in zip(every, chain(used, repeat(())), strict=False):
-        yield f"(push 1)\n{_echo(one)}"
-        yield from (f"(assert {symbol(name)})" for name in known if one.name not in at_first)
-        for formula in (*axioms, *one.formulas):
-            yield f"(assert {formula.sexpr()})"
-        yield "(check-sat)\n(pop 1)"
+    obligations = []
+    for question, known in zip(every, chain(used, repeat(())), strict=False):
+        assumed = () if question.name in at_first else map(symbol, known)
+        formulas = (formula.sexpr() for formula in (*axioms, *question.formulas))
+        obligations.append(Obligation(question.name, (*assumed, *formulas)))
+    return ProofScript(["(set-logic ALL)", TRANSLATION, *declarations, *definitions], obligations)
 
 
 def _questions(rules: Rules, said: Mapping[str, Statement], asked: Sequence[Question]) -> list[Question]:
@@ -215,15 +205,11 @@ def _questions(rules: Rules, said: Mapping[str, Statement], asked: Sequence[Ques
     return every
 
 
-def _echo(question: Question) -> str:
-    return f'(echo "{question.name.replace(chr(34), chr(39))}")'
-
-
-def _declarations(formulas: Sequence[Term]) -> Iterator[str]:
+def _declarations(formulas: Sequence[Term]) -> list[str]:
     """The declarations of all that formulas speak of."""
     solver = z3.Solver()
     solver.add(*formulas)
-    yield from (part for name, part in commands(solver.to_smt2()) if name.startswith("declare-"))
+    return [part for name, part in commands(solver.to_smt2()) if name.startswith("declare-")]
 
 
 def _read(rules: Rules, text: str, number: int) -> Statement:

@@ -31,8 +31,8 @@ from conclave.language.properties import Scope
 from conclave.language.source_places import position_of
 from conclave.runs.choose import state_properties
 from conclave.smt.certificate import Origin
-from conclave.smt.certificate_check import CertificateCheck
 from conclave.smt.limits import Limits
+from conclave.smt.script import CertificateCheck
 
 FEW = 3
 """Instances have so many nodes at least: two and one more."""

@@ -17,6 +17,7 @@ from conclave.base.errors import UsageError
 from conclave.smt.goal import Goal
 from conclave.smt.numbers import Term, simplified
 from conclave.smt.obligations import name_of
+from conclave.smt.script import Obligation, ProofScript
 from conclave.smt.smtlib import sort_of, symbol
 from conclave.smt.state_conditions import well_typed
 from conclave.smt.variables import StateVector
@@ -35,13 +36,19 @@ class Origin:
 
 def certificate(goal: Goal, lemmas: Sequence[Term], origin: Origin) -> str:
     """The text of a certificate."""
-    return "\n".join(_lines(goal, lemmas, origin)) + "\n"
+    return script_of(goal, lemmas).text(header(TITLE, origin))
 
 
-def _lines(goal: Goal, lemmas: Sequence[Term], origin: Origin) -> Iterator[str]:
+def script_of(goal: Goal, lemmas: Sequence[Term]) -> ProofScript:
+    """The script that shows that the goal and the lemmas together are an inductive invariant."""
     encoding = goal.encoding
     now, after = encoding.now, encoding.vector("'")
-    yield from header(TITLE, origin)
+    steps = [name_of(goal, instance) for instance in encoding.instances]
+    return ProofScript([*_preamble(goal, lemmas, now, after)], questions_about(steps, symbols(now), symbols(after)))
+
+
+def _preamble(goal: Goal, lemmas: Sequence[Term], now: StateVector, after: StateVector) -> Iterator[str]:
+    encoding = goal.encoding
     yield "; Numbers are held as their distance from the least value of their type."
     yield "(set-logic QF_BV)"
     for vector, what in ((now, "a state"), (after, "the state after a step")):
@@ -55,21 +62,19 @@ def _lines(goal: Goal, lemmas: Sequence[Term], origin: Origin) -> Iterator[str]:
     yield "\n; the property where it is asked, and no step is a fault of the model"
     yield from definition("good", [now], [simplified(z3.Not(goal.bad))])
     yield "\n; type-correct states, the property, and what else holds in all reachable states"
-    parts = [*well_typed(now), call("good", now), *lemmas]
+    parts = [*well_typed(now), applied("good", symbols(now)), *lemmas]
     yield from definition("invariant", [now], parts)
     yield "\n; what is to be shown: unsat throughout"
-    yield from questions_about(
-        [name_of(goal, instance) for instance in encoding.instances], *map(symbols, (now, after))
-    )
 
 
-def questions_about(steps: Sequence[str], now: Sequence[str], after: Sequence[str]) -> Iterator[str]:
-    """The lines that ask all obligations, given the names of the steps and the symbols of two states."""
-    before, later = applied("invariant", now), applied("invariant", after)
-    yield from _question("initiation", [applied("initial", now), f"(not {before})"])
-    for name in steps:
-        yield from _question(f"consecution of {name}", [before, applied(name, [*now, *after]), f"(not {later})"])
-    yield from _question("safety", [before, f"(not {applied('good', now)})"])
+def questions_about(steps: Sequence[str], now: Sequence[str], after: Sequence[str]) -> list[Obligation]:
+    """All obligations, given the names of the steps and the symbols of two states."""
+    before, broken = applied("invariant", now), f"(not {applied('invariant', after)})"
+    return [
+        Obligation("initiation", (applied("initial", now), f"(not {before})")),
+        *(Obligation(f"consecution of {name}", (before, applied(name, [*now, *after]), broken)) for name in steps),
+        Obligation("safety", (before, f"(not {applied('good', now)})")),
+    ]
 
 
 def header(title: str, origin: Origin) -> list[str]:
@@ -89,11 +94,6 @@ def definition(name: str, vectors: Sequence[StateVector], parts: Sequence[Term |
     yield "  ))"
 
 
-def call(name: str, *vectors: StateVector) -> str:
-    """A condition applied to state vectors."""
-    return applied(name, [one for vector in vectors for one in symbols(vector)])
-
-
 def applied(name: str, arguments: Sequence[str]) -> str:
     """A condition applied to symbols."""
     return f"({symbol(name)} {' '.join(arguments)})" if arguments else symbol(name)
@@ -102,15 +102,6 @@ def applied(name: str, arguments: Sequence[str]) -> str:
 def symbols(vector: StateVector) -> list[str]:
     """What the constants of a state are called in a script."""
     return [symbol(str(term)) for term in vector.terms]
-
-
-def _question(name: str, parts: Sequence[str]) -> Iterator[str]:
-    yield "(push 1)"
-    yield f'(echo "{name.replace(chr(34), chr(39))}")'
-    for part in parts:
-        yield f"(assert {part})"
-    yield "(check-sat)"
-    yield "(pop 1)"
 
 
 def origin_in(text: str, title: str = TITLE) -> Origin:

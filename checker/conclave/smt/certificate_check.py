@@ -10,23 +10,21 @@ from __future__ import annotations
 
 import re
 from collections import defaultdict
-from collections.abc import Iterator, Sequence
-from dataclasses import dataclass, replace
-from importlib.util import find_spec
+from collections.abc import Sequence
+from dataclasses import replace
 
 import z3
 
-from conclave.base.apart import Apart
-from conclave.base.deadline import GaveUp, until, within
+from conclave.base.deadline import until
 from conclave.compiler.system import TransitionSystem
 from conclave.runs.horizon import HORIZON, HORIZONS
-from conclave.smt.certificate import Origin, certificate
-from conclave.smt.cvc5_solver import Cvc5
+from conclave.smt.certificate import script_of
 from conclave.smt.goal import Goal
 from conclave.smt.limits import Limits
 from conclave.smt.numbers import Term, simplified
 from conclave.smt.obligations import first_unmet, name_of, obligations
-from conclave.smt.smtlib import NotSmtLib, commands, symbol
+from conclave.smt.script import Refused, certificate_check
+from conclave.smt.smtlib import symbol
 from conclave.smt.solvers import session
 from conclave.smt.stored_certificate import StoredCertificate, read_certificate
 from conclave.smt.variables import flat, literal, state_vector
@@ -34,44 +32,22 @@ from conclave.smt.variables import flat, literal, state_vector
 _MOST_GONE = 8
 """Bits of all variables that a certificate has and its model does not: room for a few counters of faults."""
 
-Script = Sequence[tuple[str, str]]
-"""The commands of a certificate: the name and the whole text of each."""
 
-
-@dataclass(frozen=True)
-class CertificateCheck:
-    """Whether a certificate is accepted, and in a sentence why or why not."""
-
-    accepted: bool
-    reason: str
-
-
-def verify(text: str, goal: Goal, limits: Limits) -> CertificateCheck:
-    """Check a certificate against the property of the model that it names; never raises for a bad one."""
-    try:
-        with session(), until(limits):
-            stored = _Beside(read_certificate(text), goal, limits)
-            made = obligations(goal, stored.invariant, stored.after)
-            unmet = first_unmet(made, limits)
-            if unmet is not None:
-                return CertificateCheck(False, f"{unmet} fails: the invariant does not prove the property")
-            stored.demand_same()
-            script = list(commands(certificate(goal, [stored.invariant], Origin("", (), ""))))
-    except _Differs as difference:
-        return CertificateCheck(False, str(difference))
-    except (NotSmtLib, z3.Z3Exception) as problem:
-        return CertificateCheck(False, f"the certificate cannot be read: {problem}")
-    except GaveUp as problem:
-        return CertificateCheck(False, f"Z3 did not decide all obligations: {problem}")
-    return second_word(script, len(made), limits)
-
-
-class _Differs(Exception):
-    """A certificate says something that its model does not."""
+@certificate_check
+def verify(text: str, goal: Goal, limits: Limits) -> str:
+    """Check a certificate against the property of the model that it names."""
+    with session(), until(limits):
+        stored = _Beside(read_certificate(text), goal, limits)
+        unmet = first_unmet(obligations(goal, stored.invariant, stored.after), limits)
+        if unmet is not None:
+            raise Refused(f"{unmet} fails: the invariant does not prove the property")
+        stored.demand_same()
+        script = script_of(goal, [stored.invariant])
+    return script.check_with_cvc5(limits)
 
 
 class _Beside:
-    """A certificate beside its model, as terms over the states of the model. Raises ``_Differs``."""
+    """A certificate beside its model, as terms over the states of the model. Raises ``Refused``."""
 
     def __init__(self, stored: StoredCertificate, goal: Goal, limits: Limits) -> None:
         self._stored, self._goal, self._limits = stored, goal, limits
@@ -88,7 +64,7 @@ class _Beside:
             if term is None:
                 self._gone.append(now)
             elif not term.sort().eq(now.sort()):
-                raise _Differs(f"{name.strip('|')} has another type in the certificate than in the model")
+                raise Refused(f"{name.strip('|')} has another type in the certificate than in the model")
             else:
                 self._known += [(now, term), (later, encoding.at(term, self.after))]
         said = self._for_some(self._term(stored.invariant))
@@ -96,7 +72,7 @@ class _Beside:
         self._has_more = len(fixed) < len(own)
         """Whether the model has variables that the certificate does not, and changes them."""
         if self._gone and self._has_more:
-            raise _Differs(f"the model has no variable {self._gone[0]}")
+            raise Refused(f"the model has no variable {self._gone[0]}")
         self._typed = simplified(z3.And(encoding.well_typed, *fixed))
         self._fixed_after = [encoding.at(one, self.after) for one in fixed]
         self.invariant = z3.And(said, self._typed) if own else said
@@ -130,7 +106,7 @@ class _Beside:
 
     def _demand_none(self, name: str, difference: Term) -> None:
         if self._is_possible(difference):
-            raise _Differs(f"what the certificate takes for {name} is not what the model says")
+            raise Refused(f"what the certificate takes for {name} is not what the model says")
 
     def _is_possible(self, *parts: Term) -> bool:
         solver = self._limits.plain_solver()
@@ -143,7 +119,7 @@ class _Beside:
     def _for_some(self, term: Term) -> Term:
         """That a term is true for some values of the variables that the model does not have."""
         if sum(1 if z3.is_bool(one) else one.size() for one in self._gone) > _MOST_GONE:
-            raise _Differs(f"the model has no variable {self._gone[0]}")
+            raise Refused(f"the model has no variable {self._gone[0]}")
         for one in self._gone:
             size = 0 if z3.is_bool(one) else one.size()
             values = [z3.BitVecVal(k, size) for k in range(1 << size)] if size else map(z3.BoolVal, (False, True))
@@ -184,44 +160,3 @@ def _constants(system: TransitionSystem) -> dict[str, Term]:
 def _kind_of(step: str) -> str:
     """The name of a step without what a compiler may choose: the slot of a message, who goes beyond the horizon."""
     return HORIZON.name if step.startswith(HORIZON.name) else re.sub(r" slot \d+$", "", step.replace("|", "/"))
-
-
-# A second solver.
-
-
-def questions(script: Script) -> Iterator[list[str]]:
-    """What is asserted in each question of a script."""
-    current: list[str] = []
-    for name, text in script:
-        if name == "push":
-            current = []
-        elif name == "assert":
-            current.append(text)
-        elif name == "check-sat":
-            yield current
-
-
-def preamble(script: Script) -> list[str]:
-    """What a script says before its questions."""
-    return [text for name, text in script if name.startswith(("set-logic", "declare-", "define-"))]
-
-
-def second_word(
-    script: Script, count: int, limits: Limits, options: Sequence[tuple[str, str]] = (("bitblast", "eager"),)
-) -> CertificateCheck:
-    """What cvc5 says of the questions, where it is installed."""
-    proved = f"{count} obligations proved"
-    if find_spec("cvc5") is None:
-        return CertificateCheck(True, f"{proved} by Z3; cvc5 is not installed")
-    before, cvc5 = preamble(script), Apart(Cvc5)
-    try:
-        with within(limits):
-            for question in questions(script):
-                answer = cvc5.call("answer", "\n".join([*before, *question, "(check-sat)"]), options)
-                if answer != "unsat":
-                    return CertificateCheck(False, f"cvc5 answers {answer}")
-    except GaveUp as problem:
-        return CertificateCheck(False, f"cvc5 did not decide all obligations: {problem}")
-    finally:
-        cvc5.close()
-    return CertificateCheck(True, f"{proved} by Z3 and cvc5")

@@ -9,6 +9,7 @@ import z3
 
 from conclave.smt.certificate import applied, questions_about
 from conclave.smt.numbers import Term
+from conclave.smt.script import ProofScript
 from conclave.smt.smtlib import NotSmtLib, commands, defined_name, symbol, words
 
 
@@ -34,7 +35,7 @@ def read_certificate(text: str) -> StoredCertificate:
         raise NotSmtLib("it does not declare two states and define initial, good and invariant")
     size, steps = len(declared) // 2, [*defined][1:-2]
     names = [words(part)[2] for part in declared]
-    asked = commands("\n".join(questions_about(steps, names[:size], names[size:])))
+    asked = commands(ProofScript((), questions_about(steps, names[:size], names[size:])).text())
     demanded = ["(set-logic QF_BV)", *declared, *defined.values(), *(part for _, part in asked)]
     if len(script) != len(demanded):
         raise NotSmtLib(f"it has {len(script)} commands; its definitions demand {len(demanded)}")

@@ -28,8 +28,8 @@ from conclave.language.properties import LeftOut, Property, TemporalProperty
 from conclave.language.source_places import position_of
 from conclave.liveness.resolve import resolved
 from conclave.smt.certificate import Origin
-from conclave.smt.certificate_check import CertificateCheck
 from conclave.smt.limits import Limits
+from conclave.smt.script import CertificateCheck
 
 
 @dataclass(frozen=True)

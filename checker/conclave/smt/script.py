@@ -1,0 +1,130 @@
+"""The SMT-LIB 2 script of a certificate, whichever engine found the proof: written, read, and run by cvc5."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+from dataclasses import dataclass
+from functools import wraps
+from importlib.util import find_spec
+from typing import ParamSpec
+
+import z3
+
+from conclave.base.apart import Apart
+from conclave.base.deadline import Deadline, GaveUp, within
+from conclave.smt.cvc5_solver import Cvc5
+from conclave.smt.smtlib import NotSmtLib, commands
+
+P = ParamSpec("P")
+
+BIT_BLASTING = (("bitblast", "eager"),)
+QUANTIFIERS = (("full-saturate-quant", "true"), ("arrays-exp", "true"))
+"""Options of cvc5 for scripts about bit-vectors, and for scripts with quantifiers and sets."""
+
+
+@dataclass(frozen=True)
+class Obligation:
+    """A proof obligation: formulas in SMT-LIB whose conjunction must be unsatisfiable."""
+
+    name: str
+    parts: tuple[str, ...]
+
+    @property
+    def assertions(self) -> list[str]:
+        """The commands that assert the formulas."""
+        return [f"(assert {part})" for part in self.parts]
+
+
+def echoed(name: str) -> str:
+    """The name of an obligation as a script has it: a double quote would end the string."""
+    return name.replace('"', "'")
+
+
+@dataclass(frozen=True)
+class ProofScript:
+    """The logic, declarations and definitions (``preamble``), and the obligations that use them."""
+
+    preamble: Sequence[str]
+    obligations: Sequence[Obligation]
+
+    def text(self, header: Sequence[str] = ()) -> str:
+        """The script after the comments in ``header``. A solver must answer ``unsat`` to each obligation."""
+        lines = [*header, *self.preamble]
+        for obligation in self.obligations:
+            lines += ["(push 1)", f'(echo "{echoed(obligation.name)}")', *obligation.assertions]
+            lines += ["(check-sat)", "(pop 1)"]
+        return "\n".join([*lines, ""])
+
+    @staticmethod
+    def read(text: str) -> ProofScript:
+        """The script in a text. Raises ``NotSmtLib`` if an assertion belongs to no question."""
+        preamble, obligations, parts, name = list[str](), list[Obligation](), list[str](), ""
+        for keyword, command in commands(text):
+            if keyword.startswith(("set-logic", "declare-", "define-")):
+                preamble.append(command)
+            elif keyword == "echo":
+                name = command.partition('"')[2].rpartition('"')[0]
+            elif keyword == "assert":
+                parts.append(command.partition(keyword)[2][:-1].removeprefix(" "))
+            elif keyword == "check-sat":
+                obligations.append(Obligation(name, tuple(parts)))
+                parts, name = [], ""
+            elif parts:
+                raise NotSmtLib(f"{keyword} stands between an assertion and its check-sat")
+        if parts:
+            raise NotSmtLib("its last assertion has no check-sat")
+        return ProofScript(preamble, obligations)
+
+    def check_with_cvc5(self, deadline: Deadline, options: Sequence[tuple[str, str]] = BIT_BLASTING) -> str:
+        """Run cvc5, if it is installed, on obligations that Z3 has proved. Returns which solvers proved how many.
+
+        Raises ``Refused`` if cvc5 answers anything but ``unsat``, and ``Undecided`` if it does not finish.
+        """
+        proved = f"{len(self.obligations)} obligations proved by Z3"
+        if find_spec("cvc5") is None:
+            return f"{proved}; cvc5 is not installed"
+        cvc5 = Apart(Cvc5)
+        try:
+            with within(deadline):
+                for obligation in self.obligations:
+                    question = "\n".join([*self.preamble, *obligation.assertions, "(check-sat)"])
+                    if (answer := cvc5.call("answer", question, options)) != "unsat":
+                        raise Refused(f"cvc5 answers {answer}")
+        except GaveUp as problem:
+            raise Undecided(f"cvc5 did not decide all obligations: {problem}") from None
+        finally:
+            cvc5.close()
+        return f"{proved} and cvc5"
+
+
+@dataclass(frozen=True)
+class CertificateCheck:
+    """Whether a certificate is accepted, and in a sentence why or why not."""
+
+    accepted: bool
+    reason: str
+
+
+class Refused(Exception):
+    """A certificate is not accepted. The message gives the reason."""
+
+
+class Undecided(Refused):
+    """cvc5 has neither proved nor refuted an obligation."""
+
+
+def certificate_check(verify: Callable[P, str]) -> Callable[P, CertificateCheck]:
+    """Decorates a function that returns why a certificate is accepted, and raises if it is not."""
+
+    @wraps(verify)
+    def check(*arguments: P.args, **keywords: P.kwargs) -> CertificateCheck:
+        try:
+            return CertificateCheck(True, verify(*arguments, **keywords))
+        except Refused as refusal:
+            return CertificateCheck(False, str(refusal))
+        except (NotSmtLib, z3.Z3Exception) as problem:
+            return CertificateCheck(False, f"the certificate cannot be read: {problem}")
+        except GaveUp as problem:
+            return CertificateCheck(False, f"Z3 did not decide all obligations: {problem}")
+
+    return check
