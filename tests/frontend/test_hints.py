@@ -51,7 +51,7 @@ HINTS = [
     ("self.out = len(v for v in self.log)", "sum(1 for ...)", "self.out = sum(1 for v in self.log)"),
     ("self.flag = not zip(self.log, self.log)", "list(zip(", "self.flag = not list(zip(self.log, self.log))"),
     ("vs = (v for v in self.log)\nself.out = sum(vs) + sum(vs)", "list(...)", "vs = list(v for v in self.log)\nself.out = sum(vs) + sum(vs)"),
-    ("self.out = len(list(zip((6 // v for v in self.log), self.s)))", "write a list", "self.out = len(list(zip([6 // v for v in self.log], self.s)))"),
+    ("self.out = len(list(zip(iter([1]), (6 // v for v in self.log), self.s)))", "write a list", "self.out = len(list(zip(iter([1]), [6 // v for v in self.log], self.s)))"),
     ("self.out = sum(reversed(self.s))", "reverse=True", "self.out = sum(sorted(self.s, reverse=True))"),
     ("xs = [1, 2]\nfor v in xs:\n    xs.remove(v)", "list(xs)", "xs = [1, 2]\nfor v in list(xs):\n    xs.remove(v)"),
     ("fs = [lambda: j for j in self.Node]\nself.out = fs[0]()", "lambda j=j", "fs = [lambda j=j: j for j in self.Node]\nself.out = fs[0]()"),

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import Any
 
-from conclave.compiler import dicts, lists, operators, sequences, sets, subscripts
+from conclave.compiler import consumers, dicts, lists, operators, sequences, sets, subscripts
 from conclave.compiler.attributes import assign_attribute, attribute
 from conclave.compiler.conversion import count_of
 from conclave.compiler.evaluator import Evaluator
@@ -216,9 +216,9 @@ def _in_place(run: Evaluator, node: core.Update, old: Box | Alias, value: Any, i
             )
         return operators.binary(run, symbol, old, value, node)
     if is_list and symbol == "+":
-        lists.extend(run, old, node, value)
         if isinstance(old, Alias):
             run.aliases.wake(old)
+        consumers.fill(run, old, value, lambda elements: lists.extend(run, old, node, elements), node)
     elif isinstance(old, Alias) and run.aliases.is_live(old) is not terms.true:
         if run.aliases.is_live(old) is not terms.false:
             raise run.refuse(f"{name} is a copy on some paths only", "use the methods of sets, such as update", node)

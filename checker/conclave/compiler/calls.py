@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from types import FunctionType
 from typing import Any
 
-from conclave.compiler import networks, records
+from conclave.compiler import consumers, networks, records
 from conclave.compiler.environment import is_up
 from conclave.compiler.evaluator import Evaluator
 from conclave.compiler.iteration import listed
@@ -23,6 +23,7 @@ from conclave.compiler.symbolic_values import (
     Value,
     describe,
     integer,
+    is_iterator,
     truth,
 )
 from conclave.compiler.tables import looked_up
@@ -44,7 +45,9 @@ _OF_NETWORKS = {"send": ("source", "target", "message"), "disconnect": ("node", 
 
 def apply(run: Evaluator, callee: Any, arguments: Sequence[Any], named: dict[str, Any], node: Node) -> Any:
     """See ``Evaluator.apply``."""
-    if Stream in map(type, arguments) and _consumes(callee):
+    if any(map(is_iterator, arguments)) and not named and (name := consumers.consuming_method(run, callee)):
+        return consumers.call_consuming(run, callee, name, arguments, node)
+    if Stream in map(type, arguments) and consumers.consuming_method(run, callee):
         arguments = [listed(run, one, node) if isinstance(one, Stream) else one for one in arguments]
     if isinstance(callee, Method):
         return _of_method(run, callee, arguments, named, node)
@@ -53,16 +56,8 @@ def apply(run: Evaluator, callee: Any, arguments: Sequence[Any], named: dict[str
     if isinstance(callee, Closure):
         return run.call(callee, arguments, named, node.position)
     if isinstance(callee, Cases):
-        return run.each(callee, lambda one: apply(run, one, arguments, named, node), node)
+        return run.each(callee, lambda one: run.apply(one, arguments, named, node), node)
     raise run.fails(f"a call of {describe(callee)}, which is no function", "leave the parentheses out", node)
-
-
-def _consumes(callee: Any) -> bool:
-    """Whether a method goes through the iterators that it is given: once, for whichever object it is called on."""
-    if isinstance(callee, Cases):
-        return all(_consumes(one) for one, _ in callee.cases)
-    keeps = ("append", "insert", "get", "setdefault", "pop")
-    return isinstance(callee, Method) and callee.function is None and callee.name not in keeps
 
 
 def _of_method(run: Evaluator, method: Method, arguments: Sequence[Any], named: dict[str, Any], node: Node) -> Any:

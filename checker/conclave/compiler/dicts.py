@@ -22,6 +22,7 @@ from conclave.compiler.symbolic_values import (
     NONE,
     NOTHING,
     Box,
+    Cases,
     Display,
     Place,
     Static,
@@ -91,11 +92,17 @@ def assign(run: Evaluator, base: Any, key: Any, value: Any, node: Node) -> None:
     run.assign_inside(box, new, part_asked(key))
 
 
+def is_mapping(value: Any) -> bool:
+    """Whether something is a dict or a map."""
+    return is_dict(value) or is_of(value, types.MapType)
+
+
 def of_pairs(run: Evaluator, source: Any, node: Node, table: Display = DICT) -> Display:
     """A dict with the entries of another, of a map, or of a collection of pairs added."""
-    content = run.peek(source)
-    is_table = is_dict(content) or is_of(content, types.MapType)
-    pairs = listed(run, _items(run, source, node) if is_table else source, node)
+    if type(run.peek(source)) is Cases:
+        merged = run.each_object(source, lambda case: of_pairs(run, case, node, table), node)
+        return table if merged is NOTHING else merged
+    pairs = listed(run, _items(run, source, node) if is_mapping(run.peek(source)) else source, node)
     keys = []
     for pair, there in pairs.entries(run.terms):
         both = run.rvalue(pair, node)
@@ -227,7 +234,11 @@ def _update(run: Evaluator, receiver: Any, node: Node, other: Any, /) -> Any:
     if isinstance(target, Box):
         if run.peek(target).cls is Counter:
             raise run.refuse("update on a Counter", "count in a loop: counts[key] += 1", node)
-        run.write(target, of_pairs(run, other, node, run.rvalue(target, node)), node)
+        if type(other) is Display and len(other.items) == 1 and other.there is None:
+            key, value = of_pairs(run, other, node).items[0].items
+            assign(run, target, key, value, node)  # a loop over the dict can go on
+        else:
+            run.write(target, of_pairs(run, other, node, run.rvalue(target, node)), node)
         return NONE
     for pair, there in of_pairs(run, other, node).entries(run.terms):
         key, value = pair.items

@@ -6,7 +6,7 @@ from collections.abc import Callable, Sequence
 from functools import partial
 from typing import Any
 
-from conclave.compiler import comparison, dicts, local_names, operators, sets, subscripts
+from conclave.compiler import comparison, consumers, dicts, local_names, operators, sets, subscripts
 from conclave.compiler.attributes import attribute
 from conclave.compiler.evaluator import Evaluator
 from conclave.compiler.expr import Expr
@@ -27,6 +27,7 @@ from conclave.compiler.symbolic_values import (
     Stream,
     Value,
     from_plain,
+    is_iterator,
     is_of,
     truth,
     unwrap,
@@ -99,6 +100,8 @@ def _compare(run: Evaluator, node: core.Compare, frame: Frame) -> Value:
     left, right = run.keep(node.left, frame), run.keep(node.right, frame)
     if node.relation != "in":
         return truth(comparison.compare(run, node.relation, left, right, node))
+    if is_iterator(right):
+        return truth(consumers.occurs_in(run, left, right, node.right))
     right = listed(run, right, node.right) if isinstance(right, Stream) else right
     return truth(comparison.contains(run, right, left, node))
 

@@ -82,6 +82,10 @@ class Evaluator(ABC):
         """Where they are collected, so that the execution goes on after each."""
         self.only_looks = False
         """Whether arguments have been replaced by their values, so that they cannot be changed in place."""
+        self.consumer_changes: set[int] = set()
+        """The indices in ``Context.history`` of the changes by which an iterator fills a collection."""
+        self.names_read: list[tuple[Frame, str]] | None = None
+        """The local names that are read, while ``zip`` computes the elements of an iterator in advance."""
 
     def within(self, context: Context) -> Evaluator:
         """The same functions being executed, in another context."""

@@ -19,7 +19,18 @@ from conclave.compiler.local_names import Names, merged
 from conclave.compiler.loop_ends import Survivors
 from conclave.compiler.sequences import demand_order
 from conclave.compiler.set_order import Turns
-from conclave.compiler.symbolic_values import BOXES, NONE, NOTHING, Cases, Closure, Display, Frame, Stream, Value
+from conclave.compiler.symbolic_values import (
+    BOXES,
+    NONE,
+    NOTHING,
+    Cases,
+    Closure,
+    Display,
+    Frame,
+    Stream,
+    Value,
+    is_iterator,
+)
 from conclave.frontend import core
 from conclave.frontend.binding import bind, default_of
 from conclave.frontend.core import MOST_WHILE_TURNS, TOO_MANY_TURNS, Block
@@ -248,6 +259,7 @@ class Executor:
     def _for(self, node: core.For) -> None:
         run, frame, context, terms = self.run, self.frame, self.context, self.terms
         collection = run.evaluate(node.over, frame)
+        is_lazy = isinstance(collection, Stream) or is_iterator(collection)
         watch = (
             None
             if is_ordered(run, run.rvalue(collection, node) if isinstance(collection, Cases) else collection, node)
@@ -263,7 +275,7 @@ class Executor:
             keep_going()
             before = frame.names
             self._either(present, lambda: body(item), lambda: None)
-            if isinstance(collection, Stream) and context.path is not terms.false and not present.is_const:
+            if is_lazy and context.path is not terms.false and not present.is_const:
                 frame.names = merged(run, present, frame.names, before)  # a generator is on the path already
 
         def turns() -> None:

@@ -12,8 +12,9 @@ from conclave.compiler.attributes import attribute
 from conclave.compiler.comparison import is_string
 from conclave.compiler.conversion import Conversion, as_set, count_of
 from conclave.compiler.evaluator import Evaluator
+from conclave.compiler.expr import Expr
 from conclave.compiler.formatting import formatted
-from conclave.compiler.iteration import listed
+from conclave.compiler.iteration import listed, visit
 from conclave.compiler.queues import size_of
 from conclave.compiler.sequences import demand_order
 from conclave.compiler.symbolic_values import (
@@ -119,12 +120,15 @@ def _match_argument(run: Evaluator, node: Builtin, thing: Any, cls: Static, plac
 
 
 def _fold(run: Evaluator, node: Builtin, function: Any, collection: Any, initial: Display) -> Any:
-    terms, elements = run.terms, listed(run, collection, node)
-    demand_order(run, elements.is_ordered, node)
+    terms = run.terms
     found, some = (initial.items[0], terms.true) if initial.items else (NOTHING, terms.false)
-    for item, there in elements.entries(terms):
-        both = run.where(terms.and_(there, some), lambda: run.held(run.apply(function, [found, item], {}, node), node))  # noqa: B023
+
+    def take(item: Any, there: Expr) -> None:
+        nonlocal found, some
+        both = run.where(terms.and_(there, some), lambda: run.held(run.apply(function, [found, item], {}, node), node))
         found, some = run.choose(there, run.choose(some, both, item), found), terms.or_(some, there)
+
+    demand_order(run, visit(run, collection, node, take), node)
     run.check(some, "reduce of nothing", node)
     return found
 

@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator
-from contextlib import contextmanager
-from functools import lru_cache
+from contextlib import contextmanager, nullcontext
+from functools import lru_cache, partial
 from typing import Any
 
 from conclave.base.deadline import keep_going
@@ -12,6 +12,7 @@ from conclave.compiler.comparison import Entries, among, entries_of, is_string
 from conclave.compiler.conversion import SORT_IT, Conversion, as_set, count_of, single
 from conclave.compiler.evaluator import Evaluator
 from conclave.compiler.expr import Expr, Kind
+from conclave.compiler.footprints import unrecorded
 from conclave.compiler.packing import packed_elements, unpack
 from conclave.compiler.rebuild import rebuilt_for_each
 from conclave.compiler.symbolic_values import (
@@ -32,7 +33,9 @@ from conclave.compiler.symbolic_values import (
     describe,
     from_plain,
     is_dict,
+    is_iterator,
     is_of,
+    is_set,
     is_set_display,
     truth,
 )
@@ -56,8 +59,13 @@ Visit = Callable[[Any, Expr], None]
 GoingOn = Callable[[], Expr] | None
 """Says, each time before a further element is taken, whether one still is: ``any`` stops at a hit."""
 
+_PATH = core.Local, core.Attribute, core.Index, core.Constant
 _LOOP = "loop over a domain, a range, a collection, or the messages between two nodes"
 _AFTER = Clash("a name of a comprehension is read after that has ended", "pass it as a default: lambda j=j: ...")
+
+
+class Filler(partial[None]):
+    """A ``Visit`` that adds each element to a collection, and records the footprint of the iterator."""
 
 
 def visit(
@@ -74,6 +82,9 @@ def visit(
             raise run.refuse(problem, "make a list of it where it is created: list(...)", node)
         collection.used.append(context.path)
         return collection.produce(note, going_on, is_all)
+    if is_iterator(collection):
+        have_order = [_visit_case(run, case, when, node, note, going_on) for case, when in collection.cases]
+        return all(have_order)
     elements = listed(run, collection, node)
     since, entries = len(context.history), elements.entries(terms)
     run.nested_loops.enter(len(entries))
@@ -118,6 +129,25 @@ def scanned(run: Evaluator, collection: Any, node: Node, is_quantified: bool = T
 def _assigns_name(node: Node) -> bool:
     """Whether an expression assigns a name of the author."""
     return any(name[0] != "%" for name in core.assigned(node))
+
+
+def _visit_case(run: Evaluator, collection: Any, when: Expr, node: Node, note: Visit, going_on: GoingOn) -> bool:
+    def note_case(item: Any, is_present: Expr) -> None:
+        note(item, run.terms.and_(when, is_present))
+
+    return run.where(when, lambda: visit(run, collection, node, note_case, going_on)) is not False
+
+
+def size_check(run: Evaluator, collection: Any, node: Node) -> Callable[[], None]:
+    """For a new iterator, the check that its set or dict still has the same size when the first element is taken."""
+    before = run.peek(collection)
+
+    def check() -> None:
+        if run.peek(collection) is not before and (is_dict(before) or is_set(before)):
+            old, new = (count_of(run.terms, listed(run, one, node).entries(run.terms)) for one in (before, collection))
+            run.check(run.terms.eq(old, new), "a set or dict changes its size while an iterator refers to it", node)
+
+    return check
 
 
 def is_unsettled(run: Evaluator, collection: Any, since: int, node: Node) -> bool:
@@ -243,9 +273,12 @@ def generator(run: Evaluator, node: core.Generator, frame: Frame) -> Stream:
     first = run.evaluate(node.clauses[0].over, frame)
     first = first if isinstance(first, (Static, Value)) else run.held(first, node.clauses[0].over)
     frame.is_captured = True
+    temporaries = {name: value for name, value in frame.names.items() if name[0] == "%"}  # such as the function of map
+    check_size = size_check(run, first, node)
 
     def produce(note: Visit, going_on: GoingOn, is_all: bool | None) -> bool:
-        own = Frame(frame.function, {}, frame.start, frame, is_generator=True)
+        check_size()
+        own = Frame(frame.function, dict(temporaries), frame.start, frame, is_generator=True)
         in_order = _Generation(run, node, own, note, going_on, is_all).descend(0, run.terms.true, first)
         if own.is_captured:
             own.names = dict.fromkeys(own.names, _AFTER)
@@ -285,7 +318,9 @@ class _Generation:
             if at == len(clause.conditions):
                 self.descend(k + 1, holds)
                 return
-            condition = run.condition(clause.conditions[at], frame)
+            is_order_free = isinstance(self.note, Filler) and _tests_element(clause.conditions[at], node.element)
+            with unrecorded(context) if is_order_free else nullcontext():
+                condition = run.condition(clause.conditions[at], frame)
             context.branch(condition, lambda: test(at + 1, terms.and_(holds, condition)), lambda: None)
 
         def turn(item: Any, there: Expr) -> None:
@@ -309,7 +344,8 @@ class _Generation:
 
     def _is_order_free(self, before: tuple[Any, ...], boxes: int) -> bool:
         """Whether it has made no difference in which order a set was visited, perhaps not all of it."""
-        changed = (change.of for change in self.run.context.history[before[0] :])
+        changes = enumerate(self.run.context.history[before[0] :], before[0])
+        changed = (change.of for index, change in changes if index not in self.run.consumer_changes)
         return (
             not any(isinstance(one, Box) and one.number < boxes for one in changed)
             and self._effects()[1:] == before[1:]
@@ -359,6 +395,20 @@ class _Generation:
             known = terms.and_(*parts) if is_all else terms.or_(*parts)
             context.cells.scans[holds, container.leaves, is_all] = known
         return known
+
+
+@lru_cache(maxsize=4096)
+def _tests_element(condition: Node, element: Node) -> bool:
+    """Whether a condition is ``x in collection`` or its negation, for the element or key that a generator yields.
+
+    If the generator fills that collection, the outcome does not depend on the order of the elements.
+    """
+    test = condition.condition if isinstance(condition, core.Not) else condition
+    if not isinstance(test, core.Compare) or test.relation != "in":
+        return False
+    key = element.items[0] if isinstance(element, core.Display) and element.items else element
+    is_path = all(isinstance(part, _PATH) for part in core.walk(test.right))
+    return is_path and _is_plain(test.left) and test.left.text in (element.text, key.text)
 
 
 @lru_cache(maxsize=4096)

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 import itertools
 import math
-from collections.abc import Callable, Iterable, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from contextlib import ExitStack, contextmanager
 from dataclasses import replace
 from typing import Any
 
@@ -12,6 +13,7 @@ from conclave.compiler.comparison import Entries
 from conclave.compiler.conversion import count_of
 from conclave.compiler.evaluator import Evaluator
 from conclave.compiler.expr import Expr
+from conclave.compiler.footprints import interferes, recording
 from conclave.compiler.iteration import (
     GoingOn,
     Visit,
@@ -20,10 +22,23 @@ from conclave.compiler.iteration import (
     is_ordered,
     is_unsettled,
     listed,
+    size_check,
     visit,
 )
-from conclave.compiler.sequences import demand_order, dense
-from conclave.compiler.symbolic_values import LIST, Display, Static, Stream, integer, is_none, is_set
+from conclave.compiler.sequences import at_rank, demand_order, dense
+from conclave.compiler.symbolic_values import (
+    BOXES,
+    LIST,
+    NOTHING,
+    Box,
+    Display,
+    Static,
+    Stream,
+    integer,
+    is_iterator,
+    is_none,
+    is_set,
+)
 from conclave.frontend.core import Builtin, Node
 
 
@@ -38,7 +53,10 @@ def known_number(run: Evaluator, value: Any, what: str, node: Node) -> int:
 
 
 def _over(run: Evaluator, collection: Any, node: Node, is_view: bool = False) -> Stream:
+    check_size = size_check(run, collection, node)
+
     def produce(note: Visit, going_on: GoingOn, is_all: bool | None) -> bool:
+        check_size()
         return visit(run, collection, node, note, going_on)
 
     return Stream(produce, is_ordered(run, collection, node), is_view)
@@ -67,8 +85,10 @@ def _range(run: Evaluator, node: Builtin, *bounds: Any) -> Any:
 def _enumerate(run: Evaluator, node: Builtin, collection: Any, start: Any) -> Stream:
     terms, first, over = run.terms, run.number(start, node), node.arguments[0]
     demand_no_map(run, collection, over)
+    check_size = size_check(run, collection, node)
 
     def produce(note: Visit, going_on: GoingOn, is_all: bool | None) -> bool:
+        check_size()
         index = [first]
 
         def numbered(item: Any, there: Expr) -> None:
@@ -81,46 +101,87 @@ def _enumerate(run: Evaluator, node: Builtin, collection: Any, start: Any) -> St
     return Stream(produce)
 
 
-def _at_once(run: Evaluator, collection: Any, node: Node) -> Display:
-    """The elements of something that Python goes through only as far as it needs to."""
-    context = run.context
-    before = context.effects, len(context.checks)
-    demand_no_map(run, collection, node)
-    found = listed(run, collection, node)
-    if isinstance(collection, Stream) and before != (context.effects, len(context.checks)):
-        raise run.refuse(
-            f"a generator in {node.text} may go wrong or change the state", "write a list: [... for ...]", node
-        )
-    return found
+@contextmanager
+def _in_advance(run: Evaluator, sources: Sequence[Any], node: Node) -> Iterator[list[Display]]:
+    """The elements of collections that Python reads only while the block runs. Refuses if that matters."""
+    context, streams = run.context, [source for source in sources if isinstance(source, Stream) or is_iterator(source)]
+    since, first_box, outer_names = len(context.history), next(BOXES), run.names_read
+    remedy = "write a list in place of the generator: [... for ...], or list(...)"
 
+    def effects() -> tuple[Any, ...]:
+        names = [{name: value for name, value in frame.names.items() if name[0] != "%"} for frame in run.running]
+        return context.effects, len(context.checks), names
 
-def _lazily(run: Evaluator, sources: Sequence[Any], make: Callable[[], Entries], node: Node) -> Stream:
-    """Elements that are made of those of some collections, which must not change meanwhile."""
-
-    def produce(note: Visit, going_on: GoingOn, is_all: bool | None) -> bool:
-        since = len(run.context.history)
-        visit(run, LIST.holding(make()), node, note, going_on)
-        for source in sources:
-            if is_unsettled(run, source, since, node):
-                raise run.refuse(f"a list changes while {node.text} goes through it", f"write list({node.text})", node)
-        return True
-
-    return Stream(produce)
+    columns = [None if any(source is one for one in streams) else listed(run, source, node) for source in sources]
+    before, run.names_read = effects(), []
+    with recording(context) as produced:
+        try:
+            elements = [column or listed(run, source, node) for source, column in zip(sources, columns, strict=True)]
+        finally:
+            names_read, run.names_read = run.names_read, outer_names
+    if outer_names is not None:
+        outer_names += names_read
+    changed = (change.of for change in context.history[since:])
+    if effects() != before or any(isinstance(box, Box) and box.number < first_box for box in changed):
+        raise run.refuse(f"a generator in {node.text} may go wrong or change the state", remedy, node)
+    if not any(map(is_iterator, streams)):  # the view of a map shows a copy
+        produced = {location: uses for location, uses in produced.items() if isinstance(location, tuple)}
+    names = [(frame, name, frame.names.get(name)) for frame, name in names_read if not frame.is_generator]
+    with ExitStack() as stack:
+        consumed = stack.enter_context(recording(context)) if produced else {}
+        yield elements
+    if interferes(consumed, produced) or any(frame.names.get(name) is not value for frame, name, value in names):
+        raise run.refuse(f"an iterator in {node.text} reads something that changes meanwhile", remedy, node)
+    if any(is_unsettled(run, source, since, node) for source in sources):
+        raise run.refuse(f"a list changes while {node.text} goes through it", f"write list({node.text})", node)
 
 
 def _zip(run: Evaluator, node: Builtin, collections: Display, strict: Any) -> Stream:
-    terms, sources = run.terms, all_there(run, collections, node)
+    """One iterator among the arguments is consumed lazily; the other arguments are read in advance."""
+    terms, sources, is_strict = run.terms, all_there(run, collections, node), run.truth(strict, node)
+    for source in sources:
+        demand_no_map(run, source, node)
+    streams = [k for k, source in enumerate(sources) if isinstance(source, Stream) or is_iterator(source)]
+    lazy = next((k for k in streams if is_iterator(sources[k])), streams[0] if streams else None)
+    size_checks = [size_check(run, source, node) for source in sources]
 
-    def make() -> Entries:
-        columns = [dense(run, _at_once(run, one, node), node) for one in sources]
-        same = (terms.eq(count_of(terms, a), count_of(terms, b)) for a, b in itertools.pairwise(columns))
-        if (is_strict := run.truth(strict, node)) is not terms.false:
-            run.check(
-                terms.or_(terms.not_(is_strict), terms.and_(*same)), "zip of collections of different lengths", node
-            )
-        return _rows(run, zip(*columns, strict=False))
+    def produce(note: Visit, going_on: GoingOn, is_all: bool | None) -> bool:
+        for check_size in size_checks:
+            check_size()
+        with _in_advance(run, [source for k, source in enumerate(sources) if k != lazy], node) as others:
+            columns = [dense(run, other, node) for other in others]
+            lengths = [count_of(terms, column) for column in columns]
+            if lazy is None:
+                visit(run, LIST.holding(_rows(run, zip(*columns, strict=False))), node, note, going_on)
+            else:
+                lengths.append(follow(lazy, columns, lengths, note, going_on))
+        is_checked = terms.and_(is_strict, terms.true if going_on is None else going_on())
+        are_equal = terms.and_(*(terms.eq(a, b) for a, b in itertools.pairwise(lengths)))
+        run.check(terms.or_(terms.not_(is_checked), are_equal), "zip of collections of different lengths", node)
+        return True
 
-    return _lazily(run, sources, make, node)
+    def follow(position: int, columns: list[Entries], lengths: list[Expr], note: Visit, going_on: GoingOn) -> Expr:
+        """Make a row for each element of the lazy argument; returns how many it has yielded."""
+        count = terms.int(0)
+
+        def is_asked() -> Expr:
+            """Python asks the arguments from left to right, until one has no further element."""
+            left = terms.or_(is_strict, terms.and_(*(terms.lt(count, length) for length in lengths[:position])))
+            had_row = (terms.le(count, length) for length in lengths)
+            return terms.and_(left, *had_row, terms.true if going_on is None else going_on())
+
+        def take(item: Any, is_present: Expr) -> None:
+            nonlocal count
+            has_row = terms.and_(is_present, *(terms.lt(count, length) for length in lengths))
+            row = [at_rank(run, column, list(map(terms.int, range(len(column)))), count) for column in columns]
+            count = terms.add(count, terms.number(is_present))
+            if has_row is not terms.false:
+                note(Display((*row[:position], item, *row[position:])), has_row)
+
+        demand_order(run, visit(run, sources[position], node, take, is_asked), node)
+        return count
+
+    return Stream(produce)
 
 
 def all_there(run: Evaluator, arguments: Display, node: Node) -> Sequence[Any]:
@@ -137,26 +198,42 @@ def _rows(run: Evaluator, rows: Iterable[Sequence[tuple[Any, Expr]]]) -> Entries
 
 def _reversed(run: Evaluator, node: Builtin, collection: Any) -> Stream:
     value = run.whole(run.rvalue(collection, node), node)
-    if is_set(value) or (isinstance(collection, Stream) and not collection.is_view):
+    if is_set(value) or is_iterator(collection):
         raise run.refuse(
             f"{node.arguments[0].text} cannot be reversed",
             "write sorted(..., reverse=True), or make a list of it",
             node,
         )
 
-    def make() -> Entries:
-        elements = listed(run, collection, node)
-        demand_order(run, elements.is_ordered, node)
-        return elements.entries(run.terms)[::-1]
+    created = len(run.context.history)
 
-    return _lazily(run, [collection], make, node)
+    def produce(note: Visit, going_on: GoingOn, is_all: bool | None) -> bool:
+        is_unsettled(run, collection, created, node)  # refuses a list whose length has changed
+        with _in_advance(run, [collection], node) as (elements,):
+            demand_order(run, elements.is_ordered, node)
+            return visit(run, LIST.holding(elements.entries(run.terms)[::-1]), node, note, going_on)
+
+    return Stream(produce)
 
 
 def _pairwise(run: Evaluator, node: Builtin, collection: Any) -> Stream:
-    def make() -> Entries:
-        return _rows(run, itertools.pairwise(dense(run, _at_once(run, collection, node), node)))
+    terms = run.terms
+    demand_no_map(run, collection, node)
 
-    return _lazily(run, [collection], make, node)
+    def produce(note: Visit, going_on: GoingOn, is_all: bool | None) -> bool:
+        previous, has_previous = NOTHING, terms.false
+
+        def take(item: Any, is_present: Expr) -> None:
+            nonlocal previous, has_previous
+            pair, has_pair = Display((previous, item)), terms.and_(has_previous, is_present)
+            previous, has_previous = run.choose(is_present, item, previous), terms.or_(has_previous, is_present)
+            if has_pair is not terms.false:
+                note(pair, has_pair)
+
+        demand_order(run, visit(run, collection, node, take, going_on), node)
+        return True
+
+    return Stream(produce)
 
 
 def _product(run: Evaluator, node: Builtin, collections: Display, repeat: Any) -> Stream:

@@ -70,6 +70,8 @@ def read(run: Evaluator, node: Local, frame: Frame) -> Any:
     ):
         scope = scope.around
     found = scope.names.get(name)
+    if run.names_read is not None:
+        run.names_read.append((scope, name))
     if type(found) is Pending:
         found, has_value = _settled(run, found)
         run.check(has_value, f"{name} has no value here", node)

@@ -17,10 +17,11 @@ from conclave.compiler.symbolic_values import (
     NOTHING,
     Display,
     Frame,
-    Stream,
     Value,
+    cases_of,
     describe,
     integer,
+    is_iterator,
     is_of,
     truth,
 )
@@ -91,7 +92,7 @@ def _or_default(run: Evaluator, node: Reduce, value: Any, some: Expr, default: A
 
 def _next(run: Evaluator, node: Reduce, over: Any, key: None, default: Any, reverse: None) -> Any:
     terms = run.terms
-    if not isinstance(over, Stream) or over.is_view:
+    if not all(is_iterator(case) for case, _ in cases_of(terms, over)):
         raise run.refuse(f"next of {describe(over)}, which is no iterator", f"write next(iter({node.over.text}))", node)
     entries: Entries = []
     some = [terms.false]

@@ -63,7 +63,11 @@ class TwoStates(SymbolicExecution):
     def evaluate(self, node: core.Expression, frame: Frame) -> Any:
         if not isinstance(node, core.Attribute):
             return super().evaluate(node, frame)
-        base = self.evaluate(node.base, frame)
+        return self._attribute(self.evaluate(node.base, frame), node)
+
+    def _attribute(self, base: Any, node: core.Attribute) -> Any:
+        if isinstance(base, Cases):
+            return self.each(base, lambda case: self._attribute(case, node), node)
         if isinstance(base, After):
             return self._afterwards(lambda: attribute(self, base.thing, node.name, node), node)
         return attribute(self, base, node.name, node)

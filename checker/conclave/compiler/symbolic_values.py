@@ -430,6 +430,13 @@ def is_dict(value: Any) -> bool:
     return isinstance(value, Display) and value.kind == "dict"
 
 
+def is_iterator(value: Any) -> bool:
+    """Whether ``value`` is a generator or another iterator, at least in some of its cases."""
+    if type(value) is Cases:
+        return any(is_iterator(case) for case, _ in value.cases)
+    return type(value) is Stream and not value.is_view
+
+
 def is_of(value: Any, kind: Any) -> bool:
     """Whether something is a value or a part of the state whose type is of some class."""
     return isinstance(value, (Value, Place, Alias)) and isinstance(value.type, kind)

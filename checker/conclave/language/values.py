@@ -22,6 +22,16 @@ from conclave.language.types import Plain, Type
 _LIVE = object()
 
 
+def _stops_when_covered(method: str) -> bool:
+    elements = iter([0, 0])
+    getattr({0}, method)(elements)
+    return bool(list(elements))
+
+
+STOP_WHEN_COVERED = tuple(filter(_stops_when_covered, ("intersection", "intersection_update", "issubset")))
+"""The methods of sets that stop consuming an iterator once it has yielded all their elements, in this Python."""
+
+
 class Slot:
     """Where a value came from, so that changes go back there. This one is a variable of a state."""
 
@@ -404,7 +414,7 @@ class MapView(CollectionView):
 
     def update(self, other: Any, /) -> None:
         """Assign to some keys."""
-        for key, value in dict(other).items():
+        for key, value in other if isinstance(other, Iterator) else dict(other).items():
             self[key] = value
 
     def __copy__(self) -> Any:
@@ -511,12 +521,26 @@ class SetView(CollectionView):
     def _combined(self, combine: Callable[[Any, Any], Any], others: Iterable[Iterable[Any]]) -> SetView:
         found: SetView = self.copy()
         for other in others:
-            found = combine(found, set(other))
+            found = combine(found, found._taken("intersection", other) if combine is operator.and_ else set(other))
         return found
 
+    def _taken(self, method: str, other: Iterable[Any]) -> set[Any]:
+        """The elements that a method of Python's sets takes from ``other``."""
+        if method not in STOP_WHEN_COVERED or not isinstance(other, Iterator) or not self:
+            return set(other)
+        taken = set()
+        for element in other:
+            taken.add(element)
+            if self <= taken:
+                break
+        return taken
+
     def _update(self, combine: Callable[[Any, Any], Any], others: Iterable[Iterable[Any]]) -> None:
-        sets, place = [set(other) for other in others], self._target()
-        place.write(SetView(self._type, place.read(), None)._combined(combine, sets)._plain)
+        place = self._target()
+        for other in others:
+            is_lazy = isinstance(other, Iterator) and combine in (operator.or_, operator.sub)
+            for part in ([element] for element in other) if is_lazy else [other]:
+                place.write(SetView(self._type, place.read(), None)._combined(combine, [part])._plain)
 
     def union(self, *others: Iterable[Any]) -> SetView:
         """What is in this or in any of the others."""
@@ -552,15 +576,15 @@ class SetView(CollectionView):
 
     def issubset(self, other: Iterable[Any], /) -> bool:
         """Whether all its elements are in the other."""
-        return self <= set(other)
+        return self <= self._taken("issubset", other)
 
     def issuperset(self, other: Iterable[Any], /) -> bool:
         """Whether it has all elements of the other."""
-        return self >= set(other)
+        return all(self >= {element} for element in other)
 
     def isdisjoint(self, other: Iterable[Any], /) -> bool:
         """Whether it has no element of the other."""
-        return not self & set(other)
+        return not any(self & {element} for element in other)
 
     def add(self, element: Any) -> None:
         """Put ``element`` in; one that cannot be in is a fault of the model."""
@@ -692,7 +716,11 @@ class FifoView(_Elements):
 
     def extend(self, elements: Iterable[Any], /) -> None:
         """Put elements at the tail."""
-        self._as_list(list.extend, list(elements))
+        if isinstance(elements, Iterator):  # a generator may read the queue
+            for element in elements:
+                self.append(element)
+        else:
+            self._as_list(list.extend, list(elements))
 
     def pop(self, index: int = -1, /) -> Any:
         """Take the element at an index out."""
@@ -736,8 +764,8 @@ class FifoView(_Elements):
     def __iadd__(self, other: Iterable[Any]) -> Any:
         if self._slot is None:
             return self + other
-        self.extend(other)
-        return live(self)
+        live(self).extend(other)
+        return self
 
     def __lt__(self, other: Iterable[Any]) -> bool:
         return list(self) < list(other)
