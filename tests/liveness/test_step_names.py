@@ -2,8 +2,12 @@
 
 from __future__ import annotations
 
+from enum import Enum
+from itertools import product
+
 import pytest
 
+from conclave import Optional, Range, Var, rule
 from conclave.base.errors import UsageError
 from conclave.language.formula import StepAtom, step
 from conclave.language.model import Model
@@ -66,3 +70,45 @@ def test_names_that_there_are_not(model: Model, text: str, message: str) -> None
 def test_a_step_needs_a_name() -> None:
     with pytest.raises(UsageError, match="say which step"):
         step()
+
+
+class Role(Enum):
+    FOLLOWER = 0
+    LEADER = 1
+
+
+class Typed(Model):
+    x = Var(bool)
+
+    @rule(role=Role, sure=bool, node=Optional(Range(2)), pair=tuple[bool, Role])
+    def become(self, role, sure, node, pair) -> None:
+        self.x = sure
+
+
+def test_a_value_is_accepted_exactly_if_a_step_has_it() -> None:
+    model = Typed()
+    interpreter = Interpreter(model)
+    steps = [outcome.step for outcome in interpreter.outcomes(next(iter(interpreter.initial_states())))]
+    written = {str(argument) for step in steps for argument in step.arguments}
+    values = {text.partition("=")[2] for text in written}
+    values |= {form(value) for value in values for form in (str.lower, str.title, repr, "Role.{}".format)} | {"2", ""}
+    for name, value in product(("role", "sure", "node", "pair"), sorted(values)):
+        if f"{name}={value}" in written:
+            assert meant(model, f"become({name}={value})")
+        else:
+            with pytest.raises(UsageError, match="matches no step"):
+                step_names(model, f"become({name}={value})")
+
+
+@pytest.mark.parametrize(
+    ("text", "message"),
+    [
+        ("role=Role.LEADER", r"did you mean LEADER\?"),
+        ("sure=true", r"did you mean True\?"),
+        ("node=2", "its values are: none, 0, 1"),
+        ("node=0, node=1", "gives node two values"),
+    ],
+)
+def test_a_value_that_matches_nothing_comes_with_a_remedy(text: str, message: str) -> None:
+    with pytest.raises(UsageError, match=message):
+        step_names(Typed(), f"become({text})")

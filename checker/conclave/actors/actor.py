@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Hashable, Iterable, Iterator, Sequence
 from typing import TYPE_CHECKING, Any, ClassVar, TypeVar
 
+from conclave.actors.predicates import truth_of
 from conclave.language.election import AllBut
 from conclave.language.params import Parameter
 from conclave.language.party import Parties
@@ -220,7 +221,7 @@ def view_of(actor: Any) -> tuple[Any, Any, bool]:
     """What the properties of an election read: the leader, the term, and whether it may lead as far as it can tell."""
     leader = actor.leader
     is_asked = leader == actor.me and is_rightful_alone(type(actor))
-    return leader, actor.term, not is_asked or bool(actor.is_rightful())
+    return leader, actor.term, not is_asked or truth_of(actor.is_rightful(), actor.is_rightful)
 
 
 def state_of(actor: Actor) -> Any:

@@ -16,9 +16,11 @@ from copy import deepcopy
 from dataclasses import dataclass, field
 from typing import Any, NamedTuple
 
-from conclave.actors.actor import defines, state_of, view_of
+from conclave.actors.actor import Actor, defines, state_of, view_of
 from conclave.actors.cast import Cast
 from conclave.actors.frames import Unseen
+from conclave.actors.lost_events import noting_dropped_coroutines
+from conclave.actors.predicates import truth_of
 from conclave.actors.process import Event, Kind, Message, Move, Process, disk_picture
 from conclave.actors.sandbox import SECONDS, Endless, Watch, silenced, watched
 from conclave.actors.shared import SharedData, is_python
@@ -105,6 +107,9 @@ class Behavior:
         self.work = 0
         """Objects pictured so far: a measure of effort that does not depend on the machine."""
         self.makes_requests = False
+        self.dropped_coroutines: dict[str, Position | None] = {}
+        self.bound_answers: dict[type[Actor], bool] = {}
+        """For each class, whether its ``is_within`` has ever returned something other than None."""
         self._messages: dict[Hashable, Message] = {}
         self._live: dict[Local, Process] = {}
         self._parts: dict[Local, dict[str, str]] = {}
@@ -122,7 +127,7 @@ class Behavior:
         if found is None or found.looks_around:
             found = local.steps.get(event)
         if found is None:
-            with PYTHON, silenced() as output:
+            with PYTHON, silenced() as output, noting_dropped_coroutines(self.dropped_coroutines):
                 found = self._step(local, event, output)
             local.steps[event if found.looks_around else plain] = found
         return found
@@ -192,9 +197,10 @@ class Behavior:
         actor = process.actor
         if actor is None:
             return True
-        (leader, term, _), is_within = view_of(actor), bool(actor.is_within())
+        (leader, term, _), is_within = view_of(actor), actor.is_within()
         state_of(actor)
         sys.setprofile(None)  # the actor's code has run
+        self.bound_answers[type(actor)] = is_within is not None or self.bound_answers.get(type(actor), False)
         if leader is not None and (
             not isinstance(leader, int) or isinstance(leader, bool) or not 0 <= leader < actor.n
         ):
@@ -203,7 +209,7 @@ class Behavior:
         if not isinstance(term, int) or not 0 <= term < 1 << 31:
             remedy = "set it to a whole number of at least 0; give anything else another name"
             raise ModelMistake(f"self.term is {words(term)}", remedy, self._place("term", process.me))
-        return is_within
+        return truth_of(is_within, actor.is_within)
 
     def replay(self, local: Local, moves: Sequence[Move] | None = None) -> Process:
         """A new live actor in a state, which is to be closed. moves: another way there."""
@@ -255,7 +261,8 @@ class Behavior:
                     found = self.ask(actor.awaits_message, timer, *what[:2], deepcopy(what[2].value))
             except ModelFault as fault:
                 raise ModelMistake(fault.problem, "this is asked of all states and messages", fault.position) from None
-            self._awaits[local, timer, what] = bool(found)
+            predicate = actor.awaits_actor if isinstance(what, Local) else actor.awaits_message
+            self._awaits[local, timer, what] = truth_of(found, predicate)
         return self._awaits[local, timer, what]
 
     def check_unchanged(self) -> None:

@@ -12,6 +12,7 @@ from typing import Any
 from conclave.actors.actor import Actors
 from conclave.actors.local import Local, Outcome
 from conclave.actors.numbering import Numbering, Sort
+from conclave.actors.predicates import truth_of
 from conclave.actors.process import Clock, Event, Kind, Process
 from conclave.base.errors import ModelFault, UsageError
 from conclave.language.sizes import Overflow, Size
@@ -172,13 +173,17 @@ def question_of(function: Any, owner: type, is_of_party: bool, together: Callabl
             found = [function(*(one, actors)[: len(names)]) for one in asked]
         else:
             found = [function(owner, actors) if len(names) == 2 else function(actors)]
+        truths = [truth_of(result, function) for result in found]
         if any(one is None for one in found):
             raise ModelFault(f"{function.__name__} returns None, not a truth value", position_of(function))
-        return [together(found)]
+        return [together(truths)]
 
     return question
 
 
 def rightful(n: int, actors: Actors) -> list[bool]:
     """For each node, whether it may lead; only leaders are asked."""
-    return [(one := actors[i]) is None or one.leader != i or bool(one.is_rightful(actors)) for i in range(n)]
+    return [
+        (one := actors[i]) is None or one.leader != i or truth_of(one.is_rightful(actors), one.is_rightful)
+        for i in range(n)
+    ]

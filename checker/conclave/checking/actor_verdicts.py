@@ -13,7 +13,9 @@ from types import FrameType
 from conclave.actors.actor import defines
 from conclave.actors.audit import Audit
 from conclave.actors.build import afresh
+from conclave.actors.lost_events import lost_events
 from conclave.actors.model import ActorSystem
+from conclave.actors.predicates import always_none
 from conclave.actors.process import REQUEST_NUMBERS
 from conclave.actors.replay import confirm
 from conclave.actors.tables import TABLES
@@ -23,6 +25,7 @@ from conclave.checking.engine import AUTO, EXPLORER
 from conclave.checking.sizing import with_found_sizes
 from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR
+from conclave.language.warnings import warn
 from conclave.native.tables import HashedColumn
 from conclave.runs.progress import Progress
 from conclave.runs.request import Request
@@ -55,6 +58,12 @@ def answer_about_actors(request: Request, engine: str) -> Run:
     for verdict in run.verdicts:
         if verdict.trace is not None:
             confirm(verdict.trace)
+    behavior = model._tables.behavior
+    for kind, has_answered in behavior.bound_answers.items():
+        if not has_answered:
+            raise always_none(kind.is_within)
+    for warning in lost_events(behavior):
+        warn(model, warning)
     return _told(_audited(request, run))
 
 

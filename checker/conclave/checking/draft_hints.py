@@ -42,7 +42,7 @@ def warn_of_emptiness(exploration: Exploration) -> None:
         remedy = "check the guards and the initial values; a variable starts with the first value of its type"
         if isinstance(model, Crashes) and faults_in_words(model) == NO_FAULTS:
             remedy = f"if all steps wait for a fault, allow one, such as crashes=1; otherwise {remedy}"
-        remedy = "on_start has to send a message or to set a timer" if has_tables(model) else remedy
+        remedy = _why_actors_idle(model) if has_tables(model) else remedy
         problem = f"the model has only one state: {what}"
         warn(model, ModelWarning(EMPTY_MODEL, problem, remedy, place_of_class(type(model))))
     elif has_tables(model):
@@ -54,6 +54,14 @@ def warn_of_emptiness(exploration: Exploration) -> None:
         remedy = "check is_leader, and the guards of the steps that make a leader"
         place = position_of(type(model).is_leader)
         warn(model, ModelWarning(EMPTY_MODEL, "no node leads in any reachable state", remedy, place))
+
+
+def _why_actors_idle(model: Any) -> str:
+    states = model._tables.behavior.states.values()
+    outcomes = (outcome for local in states for step in local.steps.values() for outcome in step.outcomes)
+    if any(outcome.move is not None and outcome.after is None and outcome.failure is None for outcome in outcomes):
+        return "is_within is false after the first step; it has to be true in the states that are to be explored"
+    return "on_start has to send a message or to set a timer"
 
 
 def _nobody_leads(exploration: Exploration) -> bool:

@@ -32,6 +32,7 @@ from conclave.compiler.symbolic_values import (
     truth,
     unwrap,
 )
+from conclave.compiler.truth_tests import check_condition
 from conclave.frontend import core
 from conclave.language import types
 from conclave.language.domains import Record
@@ -112,6 +113,7 @@ def _truth(run: Evaluator, node: core.Truth, frame: Frame) -> Value:
     if isinstance(inner, types.IntType) and inner.contains(0) and not isinstance(node.value, core.Local):
         remedy = f"write {node.text} is not None; if 0 is to count as false, write {node.text} not in (None, 0)"
         run.warn("truth", f"{node.text} is false for 0 as well as for None", remedy, node)
+    check_condition(run, thing, node.value)
     return truth(_tested(run, thing, node))
 
 

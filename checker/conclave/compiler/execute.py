@@ -30,11 +30,14 @@ from conclave.compiler.symbolic_values import (
     Stream,
     Value,
     is_iterator,
+    is_of,
 )
+from conclave.compiler.truth_tests import NO_RESULT, check_result, forgets_return, is_predicate
 from conclave.frontend import core
 from conclave.frontend.binding import bind, default_of
 from conclave.frontend.core import MOST_WHILE_TURNS, TOO_MANY_TURNS, Block
 from conclave.frontend.lowering import lower
+from conclave.language.types import BoolType
 
 Ways = list[tuple[Expr, Names]]
 """Paths that have left a block before its end, each with the local names as they were there."""
@@ -67,10 +70,15 @@ def execute_function(
     frame = Frame(function, names, run.context.path, callee.around if is_inner else None)
     run.running.append(frame)
     try:
+        writes = run.context.writes
         if len(run.running) > 1:
-            return Executor(run, frame).result()
-        with deep_stack():
-            return Executor(run, frame).result()
+            result = Executor(run, frame).result()
+        else:
+            with deep_stack():
+                result = Executor(run, frame).result()
+        if not is_of(result, BoolType) and is_predicate(run, callee):
+            check_result(run, function, result)
+        return NO_RESULT if result is NONE and writes == run.context.writes and forgets_return(function) else result
     except RecursionError:
         if len(run.running) > 1:
             raise

@@ -26,6 +26,7 @@ from conclave.compiler.symbolic_values import (
     truth,
 )
 from conclave.compiler.tabulation import is_fraction
+from conclave.compiler.truth_tests import check_condition
 from conclave.frontend.core import Reduce
 from conclave.language import types
 
@@ -47,6 +48,7 @@ def _quantify(run: Evaluator, node: Reduce, over: Any, *_: None) -> Value:
     so_far = [terms.bool(is_all)]
 
     def note(value: Any, present: Expr) -> None:
+        check_condition(run, value, node.over)
         holds = run.truth(value, node.over)
         if is_all:
             so_far[0] = terms.and_(so_far[0], terms.or_(terms.not_(present), holds))

@@ -13,6 +13,7 @@ from types import FunctionType
 from typing import Any, NoReturn, TypeAlias, Union
 
 from conclave.base.errors import UsageError
+from conclave.language.loop_variables import bind_loop_variables
 
 OR = " or "
 """Between the names of steps of which any will do."""
@@ -283,7 +284,7 @@ def atom(
     """A predicate over states, by its name or as a function over the model (with a readable name).
 
     ``atom(follows, arguments=(2,))`` is ``follows(model, 2)``. otherwise: what to tell a reader where the predicate
-    does not hold, such as "no live node leads".
+    does not hold, such as "no live node leads". A loop variable in the function keeps the value that it has now.
     """
     if isinstance(predicate, str):
         if arguments:
@@ -295,17 +296,29 @@ def atom(
     if not readable or readable == "<lambda>":
         raise UsageError(
             "a lambda has no name for reports: write a method of the model, as in eventually(self.is_done), or "
-            "atom(lambda m: ..., 'what it says')"
+            "atom(lambda m: ..., 'what it says'); in a loop, atom(lambda m, i=i: ..., f'what it says of {i}')"
         )
-    if isinstance(predicate, FunctionType) and predicate.__code__.co_argcount != 1 + len(arguments):
-        parameters = predicate.__code__.co_varnames[: predicate.__code__.co_argcount]
-        raise UsageError(
-            f"{title}({', '.join(parameters)}) needs a value for each parameter but the first: "
-            f"write atom(self.{title}, arguments=(0,))"
-        )
+    if isinstance(predicate, FunctionType):
+        _check_arguments(predicate, len(arguments))
     if arguments and not name:
         readable += f"({', '.join(map(str, arguments))})"
-    return Atom(readable, predicate, tuple(arguments), otherwise)
+    return Atom(readable, bind_loop_variables(predicate), tuple(map(bind_loop_variables, arguments)), otherwise)
+
+
+def _check_arguments(predicate: FunctionType, given: int) -> None:
+    code, title = predicate.__code__, predicate.__name__
+    parameters = code.co_varnames[: code.co_argcount]
+    if len(parameters) - len(predicate.__defaults__ or ()) <= 1 + given <= len(parameters):
+        return
+    if not parameters:
+        raise UsageError(f"{title} has no parameter, but a predicate takes the model: write lambda m: ...")
+    call = f"lambda {', '.join(parameters)}: ..., 'what it says'" if title == "<lambda>" else title
+    call = call if "<" in predicate.__qualname__ or "." not in predicate.__qualname__ else f"self.{title}"
+    arguments = f", arguments={(0,) * (len(parameters) - 1)}" if len(parameters) > 1 else ""
+    raise UsageError(
+        f"{title}({', '.join(parameters)}) needs a value for each parameter but the first: "
+        f"write atom({call}{arguments})"
+    )
 
 
 def step(*names: str) -> Formula:

@@ -8,6 +8,7 @@ from types import FunctionType
 from typing import Any, TypeVar
 
 from conclave.base.errors import ModelMistake
+from conclave.language.loop_variables import bind_loop_variables
 from conclave.language.source_places import mistake_here, position_of
 
 F = TypeVar("F", bound=Callable[..., Any])
@@ -49,6 +50,8 @@ def put_mark(function: F, kind: str, mark: object) -> F:
     if known is not None:
         name = getattr(function, "__name__", "it")
         raise mistake_here(f"{name} is {_WORDS[known]} already", "write a method of its own, which may call this one")
+    if kind != MARK:
+        function = bind_loop_variables(function)
     setattr(function, kind, mark)
     return function
 

@@ -3,12 +3,13 @@
 from __future__ import annotations
 
 import time
+from contextlib import suppress
 from dataclasses import replace
 from functools import partial
 from typing import TYPE_CHECKING, Any
 
 from conclave.base.deadline import GaveUp, Interrupted, until
-from conclave.base.errors import ConclaveError, UsageError
+from conclave.base.errors import ConclaveError, ModelMistake, UsageError
 from conclave.checking.certificates import parameters_of, write_proof
 from conclave.checking.ending_verdicts import EndingVerdicts
 from conclave.checking.engine import Engine
@@ -72,6 +73,9 @@ class EveryNEngine(Engine):
                     verdict, more = endings.about(claimed)
                     verdicts.append(verdict)
                     notes += more
+        except ModelMistake:
+            _demand_compilable(request)
+            raise
         except GaveUp as problem:
             is_late = request.deadline.left == 0
             interrupted = isinstance(problem, Interrupted) and not is_late
@@ -79,6 +83,8 @@ class EveryNEngine(Engine):
             why = late if is_late else str(problem)
             left = [*asked, *about_ends][len(verdicts) :]
             verdicts += [judge.says(one, Outcome.UNKNOWN, why) for one in left]
+        if any(verdict.reason.startswith("no proof found") for verdict in verdicts):
+            _demand_compilable(request)
         verdicts = _confirmed(request, verdicts)
         given = request.model.parameters.get("n")
         if given != getattr(request.model.declared_parameters.get("n"), "default", given):
@@ -113,6 +119,16 @@ def scope_of(model: Model) -> str:
     scope = scope_in_words(model).replace(f"n={model.parameters.get('n')}", "every n", 1)
     files = " in which no client has a second file" if FILES in open_sizes(model) else ""
     return f"{scope}, runs without a model error{files}"
+
+
+def _demand_compilable(request: Request) -> None:
+    """Raise the compiler's error about an invalid model, which says more than that it has no proof."""
+    from conclave.compiler.compile import compile_model
+
+    model = request.model
+    with suppress(GaveUp, UsageError), until(request.deadline):
+        small = type(model)(**{**model.parameters, "n": 3}) if model.parameters.get("n", 0) > 3 else model
+        compile_model(small, [asked for asked in request.chosen.states if asked.is_plain])
 
 
 def _confirmed(request: Request, verdicts: list[Verdict]) -> list[Verdict]:

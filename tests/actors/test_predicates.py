@@ -1,0 +1,126 @@
+"""Predicates of actors that cannot fail are refused, and code that nothing calls gets a warning."""
+
+import textwrap
+import warnings
+
+import pytest
+
+from conclave import check
+from conclave.errors import ModelMistake
+
+ACTOR = """\
+from conclave import Actor, invariant, reachable
+
+class Node(Actor):
+    claims = ("validity",)
+
+    def on_start(self):
+        self.votes = 0
+        self.set_timer("vote")
+        self.send(0, "hello")
+
+    def is_fine(self):
+        return self.votes <= 1
+
+{body}
+"""
+VOTES = "def on_timeout(self, timer):\n    self.votes, self.leader = 2, self.me\n"
+USES = [
+    "@invariant\ndef p(self):",
+    "@invariant\ndef p(actors):\n    self = actors[0] or actors[1]\n    if self is None: return True",
+    "@reachable\ndef p(self, actors):",
+    "def is_within(self):",
+    "def is_rightful(self):",
+    "def is_rightful(self, actors):",
+    "def awaits_actor(self, timer, other):",
+    "def awaits_message(self, timer, source, target, message):",
+]
+WRONG = [
+    "return (self.votes > k for k in (1, 2))",
+    "return map(bool, [self.votes])",
+    "return [self.votes > k for k in (1, 2)]",
+    "return [[self.votes > k] for k in (1, 2)]",
+    "return {k: self.votes > k for k in (1, 2)}.values()",
+    "return self.votes > 2, 'too few'",
+    "return self.is_fine",
+    "return self.votes >= 0 and [self.votes > 2]",
+    "yield self.votes > 2",
+    "self.votes <= 1",
+]
+
+
+def checked(tmp_path, body, **options):
+    file = tmp_path / f"node_{len(list(tmp_path.iterdir()))}.py"
+    file.write_text(ACTOR.format(body=textwrap.indent(body, " " * 4)))
+    with warnings.catch_warnings(action="ignore"):
+        return check(file, n=2, **options)
+
+
+def line_at(position):
+    with open(position.file) as file:
+        return file.readlines()[position.line - 1].strip()
+
+
+@pytest.mark.parametrize("use", USES)
+def test_a_result_that_ignores_its_conditions_is_refused(tmp_path, use):
+    for k, body in enumerate(WRONG[:-1] if "return True" in use else WRONG):
+        with pytest.raises(ModelMistake, match=r"not a truth value|always returns None") as caught:
+            checked(tmp_path, f"{VOTES}{use}\n    {body}", engine=("explorer", "simulate")[k % 2])
+        assert line_at(caught.value.position) in (body, use.partition("\n")[0])
+
+
+def test_a_bound_that_passes_none_on_is_refused(tmp_path):
+    with pytest.raises(ModelMistake, match="is_within always returns None"):
+        checked(tmp_path, f"{VOTES}def low(self):\n    self.votes < 2\ndef is_within(self):\n    return self.low()")
+
+
+@pytest.mark.parametrize(
+    "body",
+    [
+        "return [j for j in range(2) if self.votes < 2]",
+        "return {j for j in range(2) if self.votes < 2}",
+        "return [(j, False) for j in range(2) if self.votes < 2]",
+        "return 2 - self.votes",
+        "if self.votes < 2: return True",
+        "return True if self.votes < 2 else None",
+    ],
+)
+def test_emptiness_and_none_on_some_paths_count_as_false(tmp_path, body):
+    assert "validity" in checked(tmp_path, f"{VOTES}def is_rightful(self):\n    {body}").violated
+    plain = checked(tmp_path, f"{VOTES}def is_within(self):\n    return self.votes < 2")
+    assert checked(tmp_path, f"{VOTES}def is_within(self):\n    {body}").figures.states == plain.figures.states
+
+
+def test_a_bound_that_excludes_the_start_is_named(tmp_path):
+    [warning] = checked(tmp_path, f"{VOTES}def is_within(self):\n    return self.votes > 0").warnings
+    assert "is_within is false" in warning.remedy
+
+
+@pytest.mark.parametrize(
+    "header", ["def on_timeout(self, timer):", "def on_message(self, sender, message):", "async def run(self):"]
+)
+@pytest.mark.parametrize("call", ["self.win()", "self.sleep(1)", "later = self.win()", "return self.win()"])
+def test_a_coroutine_that_is_never_awaited(tmp_path, header, call):
+    run = checked(tmp_path, f"{VOTES}async def win(self):\n    self.leader = self.me\n{header}\n    {call}")
+    [warning] = [warning for warning in run.warnings if warning.kind == "never awaited"]
+    assert line_at(warning.position) == call
+
+
+def test_an_awaited_coroutine_and_the_timers_of_run_are_no_mistake(tmp_path):
+    body = "def on_start(self): pass\nasync def win(self):\n    await self.sleep(1)\n    self.leader = self.me\n"
+    assert not checked(tmp_path, f"{body}async def run(self):\n    await self.win()").warnings
+
+
+@pytest.mark.parametrize(
+    ("body", "words"),
+    [
+        ("", "write def on_timeout"),
+        ("def on_timer(self, timer): pass", "on_timeout instead of on_timer"),
+        ("def on_time_out(self, timer): pass", "on_timeout instead of on_time_out"),
+        (f"{VOTES}def on_mesage(self, sender, message): pass", "on_message instead of on_mesage"),
+        (f"{VOTES}def is_withn(self): return True", "is_within instead of is_withn"),
+    ],
+)
+def test_a_missing_handler(tmp_path, body, words):
+    [warning] = [warning for warning in checked(tmp_path, body).warnings if warning.kind == "missing handler"]
+    assert words in warning.remedy
