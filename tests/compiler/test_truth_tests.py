@@ -1,7 +1,5 @@
 """A predicate whose truth does not depend on its conditions is refused, wherever it stands."""
 
-from itertools import product
-
 import pytest
 
 from conclave import check
@@ -92,7 +90,9 @@ def test_a_result_that_ignores_its_conditions_is_refused_in_the_authors_file(tmp
 
 @pytest.mark.parametrize("engine", ["auto", "bmc", "bdd", "simulate", "every-n"])
 def test_no_engine_says_holds(tmp_path, engine):
-    for use, body in product(("invariant", "is_leader", "when"), (WRONG[0], WRONG[2], WRONG[7], WRONG[-1])):
+    for use, body in zip(
+        ("invariant", "is_leader", "when", "lemma"), (WRONG[0], WRONG[2], WRONG[7], WRONG[-1]), strict=True
+    ):
         with pytest.raises(ModelMistake, match=r"truth value|always returns None"):
             checked(tmp_path, use, body, engine)
 

@@ -55,7 +55,8 @@ BOUND_TOO_LATE = [
     "ps = {i: PREDICATE for i in self.Node}\nfor i in self.Node:\n    atoms.append(atom(ps[i], f'{i}'))",
     "ps = []\nfor i in self.Node:\n    ps.append(PREDICATE)\natoms = [atom(p, f'{k}') for k, p in enumerate(ps)]",
     "ps = [PREDICATE for i in self.Node]\natoms = [atom(lambda m, k=k: ps[k](m), f'{k}') for k in self.Node]",
-    "old = None\nfor i in range(4):\n    new = PREDICATE\n    atoms += [atom(old, f'{i}')] if old else []\n    old = new",
+    "old = None\nfor i in range(4):\n    new = PREDICATE\n"
+    "    atoms += [atom(old, f'{i}')] if old else []\n    old = new",
     "ms = []\nfor i in self.Node:\n    ms.append(lambda k: atom(lambda m: m.served[i], f'{k}'))\n"
     "atoms = [make(k) for k, make in enumerate(ms)]",
 ]
@@ -92,7 +93,8 @@ def test_the_result_of_a_loop_may_be_used(tmp_path):
     for body, starved in product(
         [
             "for i in self.Node:\n    last = i\natoms = [atom(lambda m: m.served[last - 1], 'x')]",
-            "for i in self.Node:\n    if i == 1:\n        p = lambda m: m.served[i]\n        break\natoms = [atom(p, 'x')]",
+            "for i in self.Node:\n    if i == 1:\n        p = lambda m: m.served[i]\n        break\n"
+            "atoms = [atom(p, 'x')]",
             "i = 0\natoms = [atom(lambda m: m.served[i], 'x')]\ni = 1",
         ],
         (0, 1),

@@ -5,6 +5,7 @@ from __future__ import annotations
 from types import FunctionType
 from typing import Any
 
+from conclave.base.errors import ModelMistake
 from conclave.compiler.comparison import contains
 from conclave.compiler.evaluator import Evaluator
 from conclave.compiler.symbolic_values import (
@@ -36,6 +37,10 @@ _PREDICATE_MARKS = frozenset({INITIAL, INVARIANT, LEMMA, REACHABLE, STEP_PROPERT
 _PREDICATE_NAMES = frozenset({"is_leader", "is_rightful", "is_alive", "can_elect", "announces"})
 
 
+class NoTruthValue(ModelMistake):
+    """A predicate or a condition has the same truth value whatever its parts say."""
+
+
 def is_predicate(run: Evaluator, callee: Any) -> bool:
     """Tell whether Conclave itself takes the result of a function for a truth value."""
     if not isinstance(callee, FunctionType):
@@ -56,10 +61,10 @@ def check_result(run: Evaluator, function: core.Function, result: Any) -> None:
     returns = [node for node in function.nodes if isinstance(node, core.Return)]
     values = [node for node in returns if not (isinstance(node.value, core.Constant) and node.value.value is None)]
     if is_none(result) and not values:
-        raise run.refuse(f"{function.name} always returns None", "did you forget return?", function)
+        raise NoTruthValue(f"{function.name} always returns None", "did you forget return?", function.position)
     if mistake := _mistake(run, result, function):
         place = values[0] if len(values) == 1 else function
-        raise run.refuse(f"{function.name} returns {mistake[0]}, not a truth value", mistake[1], place)
+        raise NoTruthValue(f"{function.name} returns {mistake[0]}, not a truth value", mistake[1], place.position)
 
 
 def check_condition(run: Evaluator, value: Any, node: core.Node) -> None:
@@ -67,11 +72,13 @@ def check_condition(run: Evaluator, value: Any, node: core.Node) -> None:
     if is_of(value, types.BoolType):
         return
     if value is NO_RESULT:
-        raise run.refuse(f"{node.text} tests a function that always returns None", "did you forget return?", node)
+        raise NoTruthValue(
+            f"{node.text} tests a function that always returns None", "did you forget return?", node.position
+        )
     if isinstance(node, core.Local) and isinstance(value, Box) and _is_changed(run, node.name):
         return  # a work list is tested for emptiness
     if not isinstance(value, Stream | Method | Closure) and (mistake := _mistake(run, value, node)):
-        raise run.refuse(f"{mistake[0]} used as a truth value", mistake[1], node)
+        raise NoTruthValue(f"{mistake[0]} used as a truth value", mistake[1], node.position)
 
 
 def _is_changed(run: Evaluator, name: str) -> bool:

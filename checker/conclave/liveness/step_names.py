@@ -60,7 +60,7 @@ def _one(model: Model, text: str) -> StepName:
         raise UsageError(f"step('{text}'): there is no rule {match[1]}; {hint}")
     rule = rules[match[1]]
     allowed = _arguments(model, rule)
-    wanted = []
+    wanted: list[tuple[str, str]] = []
     for part in filter(None, (part.strip() for part in _split(match[2] or ""))):
         name, equals, value = (piece.strip() for piece in part.partition("="))
         if not equals or name not in allowed:

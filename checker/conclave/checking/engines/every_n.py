@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import time
-from contextlib import suppress
 from dataclasses import replace
 from functools import partial
 from typing import TYPE_CHECKING, Any
@@ -74,7 +73,7 @@ class EveryNEngine(Engine):
                     verdicts.append(verdict)
                     notes += more
         except ModelMistake:
-            _demand_compilable(request)
+            _check_predicates(request)
             raise
         except GaveUp as problem:
             is_late = request.deadline.left == 0
@@ -84,7 +83,7 @@ class EveryNEngine(Engine):
             left = [*asked, *about_ends][len(verdicts) :]
             verdicts += [judge.says(one, Outcome.UNKNOWN, why) for one in left]
         if any(verdict.reason.startswith("no proof found") for verdict in verdicts):
-            _demand_compilable(request)
+            _check_predicates(request)
         verdicts = _confirmed(request, verdicts)
         given = request.model.parameters.get("n")
         if given != getattr(request.model.declared_parameters.get("n"), "default", given):
@@ -121,14 +120,19 @@ def scope_of(model: Model) -> str:
     return f"{scope}, runs without a model error{files}"
 
 
-def _demand_compilable(request: Request) -> None:
-    """Raise the compiler's error about an invalid model, which says more than that it has no proof."""
+def _check_predicates(request: Request) -> None:
+    """Raise the compiler's error about a predicate without a truth value, which explains why there is no proof."""
     from conclave.compiler.compile import compile_model
+    from conclave.compiler.truth_tests import NoTruthValue
 
     model = request.model
-    with suppress(GaveUp, UsageError), until(request.deadline):
-        small = type(model)(**{**model.parameters, "n": 3}) if model.parameters.get("n", 0) > 3 else model
-        compile_model(small, [asked for asked in request.chosen.states if asked.is_plain])
+    try:
+        with until(request.deadline):
+            small = type(model)(**{**model.parameters, "n": 3}) if model.parameters.get("n", 0) > 3 else model
+            compile_model(small, [asked for asked in request.chosen.states if asked.is_plain])
+    except (GaveUp, ConclaveError) as problem:  # any other error may be due to this number of nodes
+        if isinstance(problem, NoTruthValue):
+            raise
 
 
 def _confirmed(request: Request, verdicts: list[Verdict]) -> list[Verdict]:
