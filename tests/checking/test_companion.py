@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
-import pickle
+import importlib
+from functools import partial
 from pathlib import Path
 
 from conclave import Model, Range, Var, invariant, rule
-from conclave.checking.companion import Found, begin, question_of
+from conclave.base.apart import Apart
+from conclave.checking.companion import Found, Question, Worker, question_of
 from conclave.checking.find_model import find_model
 from conclave.runs.request import Request
 from conclave.runs.verdict import Outcome
@@ -32,15 +34,17 @@ class Clock(Model):
 """
 
 
-def answers(question: bytes) -> list[Found]:
+def answers(question: Question) -> list[Found]:
     """All that a process says before it ends."""
-    process = begin()
-    said, _ = process.communicate(question)
-    found, rest = [], memoryview(said)
-    while rest:
-        found.append(pickle.loads(rest))
-        rest = rest[len(pickle.dumps(found[-1])) :]
-    return found
+    return list(Apart(partial(Worker, True)).stream("answer", question))
+
+
+def test_it_imports_the_model_from_the_working_directory(tmp_path: Path, monkeypatch) -> None:
+    (tmp_path / "imported_clock.py").write_text(TEXT)
+    monkeypatch.chdir(tmp_path)
+    monkeypatch.syspath_prepend(tmp_path)
+    question = question_of(Request(importlib.import_module("imported_clock").Clock()), "bmc", MEMORY)
+    assert ("early", Outcome.VIOLATED) in [(found.property, found.outcome) for found in answers(question)]
 
 
 def test_it_loads_the_model_from_its_file(tmp_path: Path) -> None:

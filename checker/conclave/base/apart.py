@@ -8,7 +8,7 @@ import selectors
 import subprocess
 import sys
 import weakref
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from contextlib import suppress
 from pathlib import Path
 from typing import Any
@@ -38,15 +38,18 @@ def command_for(function: Callable[[], None], memory: int | None = None, may_out
 
 
 class Apart:
-    """An object that ``make`` makes in a new process, which may take so many bytes of ``memory``."""
+    """An object that ``make`` makes in a new process, which may take so many bytes of ``memory``.
 
-    def __init__(self, make: Callable[[], object], memory: int | None = None) -> None:
+    shares_session: the process gets the terminal's signals, and the scheduler ranks its priority against ours.
+    """
+
+    def __init__(self, make: Callable[[], object], memory: int | None = None, shares_session: bool = False) -> None:
         self._process = subprocess.Popen(
             command_for(serve, memory),
             stdin=subprocess.PIPE,
             stdout=subprocess.PIPE,
             stderr=subprocess.DEVNULL,
-            start_new_session=True,  # Ctrl-C is for this process
+            start_new_session=not shares_session,  # Ctrl-C is for this process
         )
         self._memory = memory
         self.close = weakref.finalize(self, _end, self._process, os.getpid())
@@ -56,7 +59,7 @@ class Apart:
         """What a method of the object returns. Raises as ``keep_going`` does; the process is then closed."""
         assert self._process.stdout is not None
         try:
-            self._send((method, arguments))
+            self._send((method, arguments, False))
             with selectors.DefaultSelector() as selector:
                 selector.register(self._process.stdout, selectors.EVENT_READ)
                 while not selector.select(_LOOK):
@@ -70,6 +73,24 @@ class Apart:
         except BaseException:
             self.close()
             raise
+
+    def stream(self, method: str, *arguments: object) -> Iterator[Any]:
+        """The messages that a method sends until it returns None or the process ends, which is then closed.
+
+        The method gets the function that sends a message as its first argument.
+        """
+        assert self._process.stdout is not None
+        try:
+            with suppress(EOFError, OSError, pickle.UnpicklingError):
+                self._send((method, arguments, True))
+                while (message := pickle.load(self._process.stdout)) is not None:
+                    yield message
+        finally:
+            self.close()
+
+    def kill(self) -> None:
+        """End the process, and with it a stream that another thread reads."""
+        self._process.kill()
 
     def _send(self, message: object) -> None:
         assert self._process.stdin is not None
@@ -88,11 +109,15 @@ def serve() -> None:
     """What the process of an ``Apart`` does."""
     answers = os.fdopen(os.dup(1), "wb")
     os.dup2(2, 1)  # where what a library prints goes
+
+    def send(message: object) -> None:
+        answers.write(pickle.dumps(message))
+        answers.flush()
+
     try:
         served = pickle.load(sys.stdin.buffer)()
         while True:
-            method, arguments = pickle.load(sys.stdin.buffer)
-            pickle.dump(getattr(served, method)(*arguments), answers)
-            answers.flush()
+            method, arguments, is_streamed = pickle.load(sys.stdin.buffer)
+            send(getattr(served, method)(*((send, *arguments) if is_streamed else arguments)))
     finally:
         os._exit(2)  # status 1 says that memory ran out

@@ -10,23 +10,22 @@ import os
 import pickle
 import resource
 import signal
-import subprocess
 import sys
 import threading
 from collections.abc import Callable, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace
+from functools import partial
 from pathlib import Path
-from typing import Any, cast
+from typing import cast
 
+from conclave.base.apart import Apart
 from conclave.base.cores import usable_cores
 from conclave.base.deadline import Deadline
 from conclave.base.errors import ConclaveError
-from conclave.base.parent import end_with_parent
 from conclave.base.waiting import LOOK
 from conclave.checking.engine import ask
 from conclave.checking.find_model import loaded_from, models_in_file
-from conclave.language.model import Model
 from conclave.language.sizes import resized
 from conclave.runs.progress import Progress
 from conclave.runs.request import Request
@@ -80,7 +79,7 @@ class Companion:
         self._hear = hear
         self._is_over = threading.Event()
         self._lock = threading.Lock()
-        self._process: subprocess.Popen[bytes] | None = None
+        self._process: Apart | None = None
         self._thread = threading.Thread(target=self._listen, daemon=True)
         self._thread.start()
 
@@ -90,24 +89,19 @@ class Companion:
         while self._may_wait():
             if self._is_over.wait(LOOK):
                 return
-        question = question_of(self._request, self._engine, self._memory, self._is_eager)
+        question = question_of(self._request, self._engine, self._memory)
         if question is None:
             return
-        with suppress(EOFError, OSError, pickle.UnpicklingError):  # it has ended, or was ended in the middle of a word
+        with suppress(OSError):  # no process can be started
             with self._lock:
                 if self._is_over.is_set():
                     return
-                self._process = process = begin()
-            assert process.stdin is not None and process.stdout is not None
-            with process.stdin, process.stdout:
-                process.stdin.write(question)
-                process.stdin.flush()
-                while True:
-                    said = pickle.load(process.stdout)
-                    if isinstance(said, Found):
-                        self._hear(said)
-                    else:
-                        self.progress = said
+                self._process = Apart(partial(Worker, self._is_eager), self._memory, shares_session=True)
+            for message in self._process.stream("answer", question):
+                if isinstance(message, Found):
+                    self._hear(message)
+                else:
+                    self.progress = message
 
     @property
     def has_ended(self) -> bool:
@@ -120,7 +114,6 @@ class Companion:
         with self._lock:
             if self._process is not None:
                 self._process.kill()
-                self._process.wait()
         self._thread.join()
 
     def verdict(self, found: Found) -> Verdict | None:
@@ -135,91 +128,70 @@ class Companion:
             return None
 
 
-def begin() -> subprocess.Popen[bytes]:
-    """A process that waits for its question."""
-    return subprocess.Popen(
-        [sys.executable, "-c", f"import sys; sys.path[:] = {sys.path!r}; from {__name__} import work; work()"],
-        stdin=subprocess.PIPE,
-        stdout=subprocess.PIPE,
-        stderr=subprocess.DEVNULL,
-    )
-
-
-def question_of(request: Request, engine: str, memory: int, is_eager: bool = False) -> bytes | None:
-    """What such a process is told; None where it could not find the model."""
-    kind = type(request.model)
-    if kind.__module__ == "__main__":
-        return None
-    place = _Place(os.getpid(), memory, loaded_from(kind), is_eager)
-    left = request.deadline.left
-    try:
-        parameters, properties = request.model.parameters, tuple(request.properties)
-        question = _Question(kind, parameters, engine, request.name, properties, memory, left, dict(request.options))
-        return pickle.dumps(place) + pickle.dumps(question)
-    except (pickle.PicklingError, AttributeError):  # a class within a function, or one that was defined anew since
-        return None
-
-
 @dataclass(frozen=True)
-class _Place:
-    """What has to be known before the question can be read. texts: see ``loaded_from``."""
+class Question:
+    """A request, as far as another process is concerned.
 
-    parent: int
-    memory: int
+    model: the class, its parameters and the options, pickled. Reading them needs ``sys_path`` and the loaded ``texts``.
+    texts: see ``loaded_from``.
+    """
+
+    model: bytes
+    sys_path: Sequence[str]
     texts: Mapping[Path, bytes | None]
-    is_eager: bool
-
-
-@dataclass(frozen=True)
-class _Question:
-    """A request, as far as another process is concerned."""
-
-    kind: type[Model]
-    parameters: Mapping[str, Any]
     engine: str
     name: str
     properties: Sequence[str]
     memory: int
     seconds: float | None
-    options: Mapping[str, Any]
 
 
-def work() -> None:
-    """What the process does."""
-    signal.signal(signal.SIGINT, signal.SIG_IGN)  # Ctrl-C is for the parent, which ends this process
-    answers = os.fdopen(os.dup(sys.stdout.fileno()), "wb")
-    os.dup2(sys.stderr.fileno(), sys.stdout.fileno())  # where what a model prints goes
-    place: _Place = pickle.load(sys.stdin.buffer)
-    if not place.is_eager:
-        _give_way_later()
-    end_with_parent(place.parent, place.memory)
-    if place.texts:
-        models_in_file(next(iter(place.texts)))
-    asked: _Question = pickle.load(sys.stdin.buffer)
-    if loaded_from(asked.kind) != place.texts:  # edited since
-        return
-    from conclave.checking.suites.worker_results import to_bytes
-    from conclave.smt.sat import CadicalSolver
+def question_of(request: Request, engine: str, memory: int) -> Question | None:
+    """The question for a ``Worker``; None if another process could not find the model."""
+    kind = type(request.model)
+    if kind.__module__ == "__main__":
+        return None
+    try:
+        model = pickle.dumps((kind, request.model.parameters, dict(request.options)))
+    except (pickle.PicklingError, AttributeError):  # a class within a function, or one that was defined anew since
+        return None
+    properties, seconds = tuple(request.properties), request.deadline.left
+    return Question(model, sys.path, loaded_from(kind), engine, request.name, properties, memory, seconds)
 
-    CadicalSolver.may_move = False
-    has_same_text = bool(place.texts) or asked.kind.__module__.startswith("conclave.")
 
-    def say(what: Found | Progress) -> None:
-        pickle.dump(what, answers)
-        answers.flush()
+class Worker:
+    """The companion's side in the other process."""
 
-    def tell(verdict: Verdict) -> None:
-        # A violation is replayed by the parent; a proof could be about another text than the parent has loaded.
-        if verdict.trace is not None or has_same_text:
-            say(Found(verdict.property, verdict.outcome, to_bytes(verdict)))
+    def __init__(self, is_eager: bool) -> None:
+        signal.signal(signal.SIGINT, signal.SIG_IGN)  # Ctrl-C is for the parent, which ends this process
+        if not is_eager:
+            _give_way_later()
 
-    def watch(progress: Progress) -> None:
-        if progress.doing:
-            say(progress)
+    def answer(self, send: Callable[[Found | Progress], None], asked: Question) -> None:
+        """Ask the engine, and send its verdicts and progress."""
+        from conclave.checking.suites.worker_results import to_bytes
+        from conclave.smt.sat import CadicalSolver
 
-    model = asked.kind(**asked.parameters)
-    request = Request(model, asked.name, asked.properties, asked.memory, Deadline(asked.seconds), options=asked.options)
-    ask(replace(request, tell=tell, watcher=watch, finds_sizes=False), asked.engine)
+        CadicalSolver.may_move = False
+        sys.path[:] = asked.sys_path  # the model's module may be in the working directory
+        if asked.texts:
+            models_in_file(next(iter(asked.texts)))
+        kind, parameters, options = pickle.loads(asked.model)
+        if loaded_from(kind) != asked.texts:  # edited since
+            return
+        has_same_text = bool(asked.texts) or kind.__module__.startswith("conclave.")
+
+        def tell(verdict: Verdict) -> None:
+            # A violation is replayed by the parent; a proof could be about another text than the parent has loaded.
+            if verdict.trace is not None or has_same_text:
+                send(Found(verdict.property, verdict.outcome, to_bytes(verdict)))
+
+        def watch(progress: Progress) -> None:
+            if progress.doing:
+                send(progress)
+
+        request = Request(kind(**parameters), asked.name, asked.properties, asked.memory, Deadline(asked.seconds))
+        ask(replace(request, options=options, tell=tell, watcher=watch, finds_sizes=False), asked.engine)
 
 
 def _give_way_later() -> None:
