@@ -25,6 +25,7 @@ from conclave.runs.interpreter import Interpreter
 from conclave.runs.request import Request
 from conclave.search.exploration import explore
 from conclave.search.memory.memory_search import MemorySearch
+from conclave.search.memory.search_problem import SearchProblem
 from conclave.search.memory.state_graph import evaluate as evaluate_states
 from conclave.search.search import Status
 from tests.examples.coin import Greedy
@@ -164,17 +165,19 @@ def search_of(native: Native) -> MemorySearch:
     """A finished search of all states."""
     system = native.system
     search = MemorySearch(
-        native.step,
-        native.check,
-        native.words,
-        native.fanout,
-        native.initial,
-        np.array(system.rule_start, np.uint32),
-        np.zeros(len(system.rules), np.bool_),
-        0,
-        0,
-        0,
-        memory_limit=1 << 30,
+        SearchProblem(
+            native.step,
+            native.check,
+            native.words,
+            native.fanout,
+            native.initial,
+            np.array(system.rule_start, np.uint32),
+            np.zeros(len(system.rules), np.bool_),
+            0,
+            0,
+            0,
+        ),
+        1 << 30,
     )
     while search.advance(1.0) is Status.RUNNING:
         pass

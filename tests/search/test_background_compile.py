@@ -12,16 +12,19 @@ from conclave.models.ring import Ring
 from conclave.native.compiled import Native, compile_native
 from conclave.search.background_compile import BackgroundCompile
 from conclave.search.memory.memory_search import MemorySearch
+from conclave.search.memory.search_problem import SearchProblem
 from conclave.search.search import Status
 
 
 def search_of(native: Native) -> MemorySearch:
     system = native.system
     return MemorySearch(
-        *(native.step, native.check, native.words, native.fanout, native.initial),
-        np.array(system.rule_start, np.uint32),
-        np.zeros(len(system.rules), np.bool_),
-        *(0, 0, 0),
+        SearchProblem(
+            *(native.step, native.check, native.words, native.fanout, native.initial),
+            np.array(system.rule_start, np.uint32),
+            np.zeros(len(system.rules), np.bool_),
+            *(0, 0, 0),
+        ),
         1 << 30,
     )
 

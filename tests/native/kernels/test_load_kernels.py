@@ -114,6 +114,7 @@ def test_a_search_does_not_need_numba() -> None:
     code = (
         "import sys, numpy as np\n"
         "from conclave.search.memory.memory_search import MemorySearch\n"
+        "from conclave.search.memory.search_problem import SearchProblem\n"
         "from conclave.compiler.compile import compile_model\n"
         "from conclave.native.compiled import compile_native\n"
         "from models.chang_roberts import ChangRoberts\n"
@@ -121,7 +122,7 @@ def test_a_search_does_not_need_numba() -> None:
         "native = compile_native(system)\n"
         "what = (native.step, native.check, native.words, native.fanout, native.initial)\n"
         "rules = (np.array(system.rule_start, np.uint32), np.zeros(len(system.rules), np.bool_))\n"
-        "search = MemorySearch(*what, *rules, 0, 0, 0, 1 << 30)\n"
+        "search = MemorySearch(SearchProblem(*what, *rules, 0, 0, 0), 1 << 30)\n"
         "search.advance(10)\n"
         "print(search.status.value, search.states, 'numba' in sys.modules)"
     )

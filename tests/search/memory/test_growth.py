@@ -9,6 +9,7 @@ import pytest
 from conclave.native.kernels import structs
 from conclave.search.memory import growth
 from conclave.search.memory.memory_search import MemorySearch
+from conclave.search.memory.search_problem import SearchProblem
 from conclave.search.search import Status
 from tests.search.memory.interrupts import Interrupting
 from tests.search.memory.machines import chang_roberts
@@ -35,7 +36,7 @@ def test_interrupted_while_buckets_are_filled(monkeypatch: pytest.MonkeyPatch, k
     monkeypatch.setattr(growth, "FEW", 0)
     monkeypatch.setattr(growth, "DOUBLING", 0)
     monkeypatch.setattr(growth, "REFILL", 50)
-    search = MemorySearch(*chang_roberts(ORDER).arguments(), 1, 6, 4, memory_limit=MEMORY, threads=1)
+    search = MemorySearch(SearchProblem(*chang_roberts(ORDER).arguments(), 1, 6, 4), MEMORY, threads=1)
     interrupts = 0
     search.kernels = Interrupting(search.kernels, kernel, lambda call: call % 13 == 5, after=True)  # type: ignore[assignment]
     while search.status is Status.RUNNING:
@@ -44,7 +45,7 @@ def test_interrupted_while_buckets_are_filled(monkeypatch: pytest.MonkeyPatch, k
         except KeyboardInterrupt:
             interrupts += 1
     assert interrupts > 2
-    plain = MemorySearch(*chang_roberts(ORDER).arguments(), 1, 6, 4, memory_limit=MEMORY, threads=1)
+    plain = MemorySearch(SearchProblem(*chang_roberts(ORDER).arguments(), 1, 6, 4), MEMORY, threads=1)
     plain.advance(10)
     assert search.states == plain.states == entries(search) == entries(plain)
     assert search.transitions == plain.transitions

@@ -13,6 +13,7 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from conclave.search.memory.memory_search import MemorySearch
+from conclave.search.memory.search_problem import SearchProblem
 from conclave.search.search import Status
 from tests.random_cases import cases
 from tests.search.memory.machines import Machine, chang_roberts, table_machine
@@ -21,8 +22,8 @@ from tests.search.memory.naive import Naive, tables
 MEMORY = 1 << 30
 
 
-def run(machine: Machine, masks: tuple[int, int, int] = (0, 0, 0), **options: Any) -> MemorySearch:
-    search = MemorySearch(*machine.arguments(), *masks, memory_limit=MEMORY, **options)
+def run(machine: Machine, masks: tuple[int, int, int] = (0, 0, 0), relevant=None, **options: Any) -> MemorySearch:
+    search = MemorySearch(SearchProblem(*machine.arguments(), *masks, relevant), MEMORY, **options)
     while search.advance(0.2) is Status.RUNNING:
         pass
     return search
@@ -137,7 +138,7 @@ def test_many_initial_states() -> None:
 
 def test_the_memory_limit_ends_the_search() -> None:
     machine = chang_roberts([[3 * i % 13 + 1 for i in range(13)]])
-    search = MemorySearch(*machine.arguments(), 0, 0, 0, memory_limit=6 << 20)
+    search = MemorySearch(SearchProblem(*machine.arguments(), 0, 0, 0), 6 << 20)
     while search.advance(0.2) is Status.RUNNING:
         pass
     assert search.status is Status.OUT_OF_MEMORY
@@ -158,7 +159,7 @@ def test_a_search_may_stop_when_all_is_decided() -> None:
 
 def test_advance_returns_in_time_and_may_be_called_again() -> None:
     machine = chang_roberts([[3 * i % 10 + 1 for i in range(10)]])
-    search = MemorySearch(*machine.arguments(), 0, 0, 0, memory_limit=MEMORY)
+    search = MemorySearch(SearchProblem(*machine.arguments(), 0, 0, 0), MEMORY)
     expanded = []
     while search.advance(0.0005) is Status.RUNNING:
         assert 0 <= search.frontier <= search.states

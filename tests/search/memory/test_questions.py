@@ -14,6 +14,7 @@ from conclave.runs.request import Request
 from conclave.runs.verdict import Outcome
 from conclave.search.exploration import explore
 from conclave.search.memory.memory_search import MemorySearch
+from conclave.search.memory.search_problem import SearchProblem
 from conclave.search.persistence import Persistence
 from conclave.search.search import Status
 from tests.search.memory.machines import table_machine
@@ -83,7 +84,7 @@ def test_a_search_ends_when_all_is_decided(last: int) -> None:
     """The properties of the first state are violated at once, one of the second part only at the last one."""
     steps: list[list[tuple[int, int]] | None] = [[(0, k + 1)] for k in range(30)]
     machine = table_machine([*steps, []], [1, *(3 if k == last else 1 for k in range(1, 31))], [0], [0, 1], [False])
-    search = MemorySearch(*machine.arguments(), 1 | 2 << 62, 0, 0, memory_limit=1 << 28, decided_after=0)
+    search = MemorySearch(SearchProblem(*machine.arguments(), 1 | 2 << 62, 0, 0), 1 << 28, decided_after=0)
     while search.advance(1) is Status.RUNNING:
         pass
     assert search.status is Status.DECIDED

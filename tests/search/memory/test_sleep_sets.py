@@ -31,6 +31,7 @@ from conclave.search.memory import memory_search as module
 from conclave.search.memory import sleep_sets as commuting_module
 from conclave.search.memory.growth import done, make_room, refill
 from conclave.search.memory.memory_search import MemorySearch
+from conclave.search.memory.search_problem import SearchProblem
 from conclave.search.memory.sleep_sets import Footprint, commuting, footprints_of
 from conclave.search.memory.state_graph import build_graph
 from conclave.search.search import Status
@@ -52,7 +53,7 @@ def at_once(monkeypatch: pytest.MonkeyPatch) -> None:
 def run(machine: Components, skips: bool, threads: int = 1) -> MemorySearch:
     footprints = machine.footprints if skips else None
     search = MemorySearch(
-        *machine.machine.arguments(), 1, 0, 0, memory_limit=MEMORY, threads=threads, footprints=footprints
+        SearchProblem(*machine.machine.arguments(), 1, 0, 0), MEMORY, threads=threads, footprints=footprints
     )
     while search.advance(1) is Status.RUNNING:
         pass
@@ -138,16 +139,18 @@ def searched(system: TransitionSystem) -> tuple[MemorySearch, Native]:
     """A whole search, which skips edges, and the code that it must not outlive."""
     native = compile_native(system)
     search = MemorySearch(
-        native.step,
-        native.check,
-        native.words,
-        native.fanout,
-        native.initial,
-        np.array(system.rule_start, np.uint32),
-        np.zeros(len(system.rules), np.bool_),
-        0,
-        0,
-        0,
+        SearchProblem(
+            native.step,
+            native.check,
+            native.words,
+            native.fanout,
+            native.initial,
+            np.array(system.rule_start, np.uint32),
+            np.zeros(len(system.rules), np.bool_),
+            0,
+            0,
+            0,
+        ),
         MEMORY,
         footprints=lambda: footprints_of(system),
     )
@@ -166,12 +169,21 @@ def test_edges_are_skipped() -> None:
 
 def looked_up(machine: Components, skips: bool) -> int:
     """How many successors are queued in the course of a search."""
-    search = MemorySearch(*machine.machine.arguments(), 0, 0, 0, memory_limit=MEMORY, footprints=machine.footprints)
+    search = MemorySearch(SearchProblem(*machine.machine.arguments(), 0, 0, 0), MEMORY, footprints=machine.footprints)
     if skips:
         search._let_commute(machine.footprints())
     native, total = search.kernels, 0
+
+    def expand() -> int:
+        """The first half of a round: a search that has no room for more rounds pauses before the second."""
+        control, most_rounds = search.control, search.control.most_rounds
+        control.threads, control.next_shard, control.most_rounds = 1, 0, 0
+        reason = native.run(control)
+        control.most_rounds = most_rounds
+        return reason
+
     while True:
-        while native.expand_all(search.control) == CROWDED and search.control.phase == EXPAND:
+        while expand() == CROWDED and search.control.phase == EXPAND:
             assert done(make_room(search))
         total += sum(shard.fields.lengths[k] for shard in search.shards for k in range(len(search.shards)))
         assert done(make_room(search))

@@ -14,6 +14,7 @@ from conclave.runs.request import Request
 from conclave.search.exploration import explore
 from conclave.search.memory import edge_log, memory_search
 from conclave.search.memory.memory_search import MemorySearch
+from conclave.search.memory.search_problem import SearchProblem
 from conclave.search.memory.state_graph import build_graph, evaluate, has_expanded
 from conclave.search.search import Status
 from tests.random_cases import cases
@@ -46,7 +47,7 @@ def test_random_tables(table: dict[str, Any]) -> None:
 
 
 def noting(machine: Any, memory: int = MEMORY, **options: Any) -> MemorySearch:
-    search = MemorySearch(*machine.arguments(), 0, 0, 0, memory_limit=memory, **options)
+    search = MemorySearch(SearchProblem(*machine.arguments(), 0, 0, 0), memory, **options)
     search.note_transitions()
     while search.advance(0.2) is Status.RUNNING:
         pass
@@ -100,7 +101,7 @@ def test_searches_of_models_with_counters_note_their_transitions(model: Any) -> 
 
 def test_chang_roberts() -> None:
     machine = chang_roberts([[3 * i % 11 + 1 for i in range(11)]])
-    search = MemorySearch(*machine.arguments(), 0, 0, 0, memory_limit=MEMORY)
+    search = MemorySearch(SearchProblem(*machine.arguments(), 0, 0, 0), MEMORY)
     while search.advance(1) is Status.RUNNING:
         pass
     graph = build_graph(search)
@@ -118,7 +119,7 @@ def test_chang_roberts() -> None:
 def test_a_search_that_is_stopped_while_it_makes_room_has_no_graph() -> None:
     """Its states are not all in their buckets, where the ends of steps are looked up."""
     search = MemorySearch(
-        *chang_roberts([[3 * i % 11 + 1 for i in range(11)]]).arguments(), 0, 0, 0, memory_limit=MEMORY
+        SearchProblem(*chang_roberts([[3 * i % 11 + 1 for i in range(11)]]).arguments(), 0, 0, 0), MEMORY
     )
     while search.depth < 4:
         search.advance(1e-4)

@@ -12,6 +12,7 @@ from hypothesis import strategies as st
 
 from conclave.search.memory import memory_search as module
 from conclave.search.memory.memory_search import MemorySearch
+from conclave.search.memory.search_problem import SearchProblem
 from conclave.search.memory.state_graph import build_graph, evaluate
 from conclave.search.search import Status
 from tests.random_cases import cases
@@ -30,7 +31,7 @@ def at_once(monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 def run(machine: Machine, masks: tuple[int, int, int], threads: int, **options: Any) -> MemorySearch:
-    search = MemorySearch(*machine.arguments(), *masks, memory_limit=MEMORY, threads=threads, **options)
+    search = MemorySearch(SearchProblem(*machine.arguments(), *masks), MEMORY, threads=threads, **options)
     while search.advance(0.2) is Status.RUNNING:
         pass
     return search
@@ -74,7 +75,7 @@ def test_chang_roberts(at_once: None, threads: int) -> None:
 def test_an_interrupt_between_the_threads(at_once: None, monkeypatch: pytest.MonkeyPatch) -> None:
     """The first thread does not get to its part: the others must not wait for it, and the search goes on later."""
     machine = chang_roberts(ORDER)
-    search = MemorySearch(*machine.arguments(), 0, 0, 0, memory_limit=MEMORY, threads=2)
+    search = MemorySearch(SearchProblem(*machine.arguments(), 0, 0, 0), MEMORY, threads=2)
     native = search.kernels
     calls = 0
 

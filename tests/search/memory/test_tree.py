@@ -18,6 +18,7 @@ from conclave.search.memory import memory_search as module
 from conclave.search.memory import shape as shapes
 from conclave.search.memory import tree as dictionaries
 from conclave.search.memory.memory_search import MemorySearch
+from conclave.search.memory.search_problem import SearchProblem
 from conclave.search.memory.shape import plain_shape
 from conclave.search.search import Status
 from tests.random_cases import cases, large
@@ -92,7 +93,7 @@ def test_an_interrupt_while_a_table_grows(monkeypatch: pytest.MonkeyPatch) -> No
     monkeypatch.setattr(dictionaries, "_PART", 100)
     monkeypatch.setattr(growth, "FEW", 0)
     monkeypatch.setattr(growth, "DOUBLING", 0)
-    search = MemorySearch(*chang_roberts(ORDER).arguments(), 1, 6, 4, memory_limit=1 << 30, threads=1)
+    search = MemorySearch(SearchProblem(*chang_roberts(ORDER).arguments(), 1, 6, 4), 1 << 30, threads=1)
     interrupts = 0
     due = (3, 10, 11, 30)
     search.tree._kernels = Interrupting(search.tree._kernels, "grow_table", due.__contains__)  # type: ignore[assignment]

@@ -15,6 +15,7 @@ from conclave.search.memory import buckets, growth, tree_migration
 from conclave.search.memory import memory_search as module
 from conclave.search.memory import tree_tuning as choosing
 from conclave.search.memory.memory_search import MemorySearch
+from conclave.search.memory.search_problem import SearchProblem
 from conclave.search.memory.shape import NUMBER_BITS, ROOT_BITS, Shape, nibbles_of_root, plain_shape
 from conclave.search.memory.state_graph import build_graph
 from conclave.search.memory.tree import Tree
@@ -32,7 +33,7 @@ ORDER = [[5 * i % N + 1 for i in range(N)]]
 
 
 def run(machine: Machine, threads: int = 1) -> MemorySearch:
-    search = MemorySearch(*machine.arguments(), 1, 6, 4, memory_limit=MEMORY, threads=threads)
+    search = MemorySearch(SearchProblem(*machine.arguments(), 1, 6, 4), MEMORY, threads=threads)
     while search.advance(1) is Status.RUNNING:
         pass
     return search
@@ -72,7 +73,7 @@ def test_chang_roberts(often: None, plain: dict[str, Any], monkeypatch: pytest.M
 def test_in_slices_and_interrupted(often: None, plain: dict[str, Any]) -> None:
     """Going over takes many slices of time; when it is given up halfway, nothing has happened."""
     machine = chang_roberts(ORDER)
-    search = MemorySearch(*machine.arguments(), 1, 6, 4, memory_limit=MEMORY, threads=1)
+    search = MemorySearch(SearchProblem(*machine.arguments(), 1, 6, 4), MEMORY, threads=1)
     halfway = interrupts = 0
     search.kernels = Interrupting(search.kernels, "replant", (7, 40, 60).__contains__)  # type: ignore[assignment]
     while search.status is Status.RUNNING:
@@ -110,7 +111,7 @@ def test_a_root_that_gets_too_narrow(
     for start in (wide, shape):
         monkeypatch.setattr(module, "plain_shape", lambda words, start=start: start)
         monkeypatch.setattr(tree_migration, "SAMPLE", 300)
-        search = MemorySearch(*machine.arguments(), 1, 6, 4, memory_limit=MEMORY, threads=1)
+        search = MemorySearch(SearchProblem(*machine.arguments(), 1, 6, 4), MEMORY, threads=1)
         monkeypatch.setattr(module, "plain_shape", plain_shape)
         while search.advance(1) is Status.RUNNING:
             pass
@@ -180,7 +181,7 @@ def test_roots_get_shorter(monkeypatch: pytest.MonkeyPatch, threads: int) -> Non
 
 def test_roots_get_no_longer_than_there_is_memory_for(plain: dict[str, Any]) -> None:
     machine = chang_roberts(ORDER)
-    search = MemorySearch(*machine.arguments(), 1, 6, 4, memory_limit=MEMORY, threads=1)
+    search = MemorySearch(SearchProblem(*machine.arguments(), 1, 6, 4), MEMORY, threads=1)
     search.advance(1e-4)
     tree_migration.narrow_roots(search)
     shape = search.tree.shape
@@ -214,7 +215,7 @@ def test_buckets_with_other_numbers(plain: dict[str, Any], monkeypatch: pytest.M
     monkeypatch.setattr(growth, "LEAST_CAPACITY", 1 << 7)
     monkeypatch.setattr(growth, "FEW", 0)
     monkeypatch.setattr(growth, "DOUBLING", 0)
-    search = MemorySearch(*chang_roberts(ORDER).arguments(), 1, 6, 4, memory_limit=MEMORY, threads=threads)
+    search = MemorySearch(SearchProblem(*chang_roberts(ORDER).arguments(), 1, 6, 4), MEMORY, threads=threads)
     assert {shard.fields.slots for shard in search.shards} == {structs.MANY_SLOTS}
     while search.advance(1) is Status.RUNNING:
         pass

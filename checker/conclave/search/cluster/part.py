@@ -59,7 +59,7 @@ class Part(MemorySearch):
         self._part, self._parts = part, parts
         self._scale = max(1, parts // MANY)
         self._rows_at_once = MOST_ROWS * self._scale
-        super().__init__(**vars(problem), memory_limit=memory, threads=1, footprints=lambda: footprints)
+        super().__init__(problem, memory, threads=1, footprints=lambda: footprints)
 
     def explore(self, is_next_level: bool, received: Sequence[Words]) -> tuple[Heard, list[Words]]:
         """Take in what other parts have sent, go on, and say how far it came, with the rows for each part.

@@ -59,14 +59,6 @@ def run(control: Control) -> int:
 
 
 @export
-def expand_all(control: Control) -> int:
-    """The first half of a round by one thread; RUNNING if there is room for the second."""
-    control.next_shard = 0
-    expand_some(control)
-    return after_expansion(control)
-
-
-@export
 def absorb_all(control: Control) -> int:
     """Store what is queued, by one thread, and end the round, and the level, which is the first one."""
     control.next_shard = 0

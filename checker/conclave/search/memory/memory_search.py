@@ -33,6 +33,7 @@ from conclave.search.memory.tree_tuning import MOST_NODES, TO_COME
 from conclave.search.search import Search, Status
 
 if TYPE_CHECKING:
+    from conclave.search.memory.search_problem import SearchProblem
     from conclave.search.memory.sleep_sets import Footprint
 
 SHARDS = 8
@@ -70,27 +71,12 @@ class MemorySearch(Search):
     States are numbered level by level; the numbers of the level that is being found may change until it is complete.
     Neither they nor anything else depend on the number of threads.
 
-    step: address of ``int64 step(const uint64* state, uint64* out, uint32* labels, uint64 skip, const uint32* kinds)``,
-        which writes the labels of all steps, which ascend, and their successors, and returns their number, or a
-        negative number where a step of this state is a model error. It leaves out the successor of each step where
-        ``skip`` has the bit of the number in the lowest five bits of the label's kind, and adds 2^32 to what it
-        returns for each. Without footprints ``skip`` is always 0.
-    check: address of ``uint64 check(const uint64* state, uint64 part)``, a bit for each property of a part that is
-        violated; a part is ``PER_CHECK`` properties.
-    words: 64-bit words per state. fanout: the most successors of a state.
-    initial: (k, words); duplicates are merged.
-    rule_start: (rules + 1); rule r owns the labels from ``rule_start[r]`` to ``rule_start[r + 1]``.
-    situation_of: (rules); the situation (see ``structs``) of a state that has steps of this rule only.
-    always, quiescent, terminal: masks of the properties that matter in every state, in quiescent states, in
-        states without any step. The check of every state is called only if ``always`` is not 0.
     memory_limit: bytes for states and tables; the search ends in OUT_OF_MEMORY before it takes more.
     decided_after: stop (DECIDED) when each property in the masks is violated, but not before so many transitions.
     threads: cores to use at most; all by default, but no more than there are shards.
     footprints: tells what the steps with a label read and change, so that not all of those that commute are looked
         up; labels of one footprint have one kind. It is asked only if the search turns out not to be small. What is
         found does not depend on it.
-    relevant: (words); the bits of a state that decide which properties of ``always`` are violated. All bits by
-        default. A state is checked only if they are not as in the state before.
 
     Raises ``MemoryError`` if not even the initial states fit.
     """
@@ -101,35 +87,25 @@ class MemorySearch(Search):
 
     def __init__(
         self,
-        step: int,
-        check: int,
-        words: int,
-        fanout: int,
-        initial: NDArray[np.uint64],
-        rule_start: NDArray[np.uint32],
-        situation_of: NDArray[np.uint8],
-        always: int,
-        quiescent: int,
-        terminal: int,
+        problem: SearchProblem,
         memory_limit: int,
         decided_after: int | None = None,
         threads: int | None = None,
         footprints: Callable[[], Sequence[Footprint]] | None = None,
-        relevant: NDArray[np.uint64] | None = None,
     ) -> None:
         from conclave.native.kernels.load_kernels import load_kernels
 
         self.kernels = load_kernels()
-        self.words, self.fanout = words, fanout
+        self.words = words = problem.words
+        self.fanout = problem.fanout
         self.limit = min(memory_limit, searchable_memory() or memory_limit)
         self.team = Team(max(1, min(threads or usable_cores(), SHARDS)))
-        rules = len(situation_of)
-        self._situation_of = np.ascontiguousarray(situation_of, np.uint8)
-        self._kinds = Kinds(rule_start)
+        self._situation_of = np.ascontiguousarray(problem.situation_of, np.uint8)
+        self._kinds = Kinds(problem.rule_start)
         self._footprints = footprints
         self._relevant = np.zeros(words + structs.EIGHT, np.uint64)
-        if always:
-            self._relevant[:words] = ~np.uint64(0) if relevant is None else relevant
+        if problem.always:
+            self._relevant[:words] = ~np.uint64(0) if problem.relevant is None else problem.relevant
         self._status = Status.RUNNING
         self._rate = 1e6
         self._numbering: Numbering | None = None
@@ -138,12 +114,13 @@ class MemorySearch(Search):
         self._reshape_at = RESHAPE_EARLY
         self._chore: Chore | None = None  # what has to be done before it can go on
         self._given = [0] * SHARDS  # states of each shard of which is not known in which round they were found
+        always, quiescent, terminal = problem.always, problem.quiescent, problem.terminal
         to_decide = always | quiescent | terminal if decided_after is not None else 0
-        self._questions = Questions(check, always, quiescent, terminal, to_decide)
-        self._reserve(rules)
-        self._describe(step)
+        self._questions = Questions(problem.check, always, quiescent, terminal, to_decide)
+        self._reserve(len(problem.situation_of))
+        self._describe(problem.step)
         self.control.decided_after = decided_after or 0
-        self._seed(np.ascontiguousarray(initial, np.uint64).reshape(-1, words))
+        self._seed(np.ascontiguousarray(problem.initial, np.uint64).reshape(-1, words))
 
     # Progress
 

@@ -17,7 +17,24 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True)
 class SearchProblem:
-    """The arguments of ``MemorySearch`` that say what is searched, and mean the same."""
+    """The compiled steps and properties of a model, and its initial states.
+
+    step: address of ``int64 step(const uint64* state, uint64* out, uint32* labels, uint64 skip, const uint32* kinds)``,
+        which writes the labels of all steps, which ascend, and their successors, and returns their number, or a
+        negative number where a step of this state is a model error. It leaves out the successor of each step where
+        ``skip`` has the bit of the number in the lowest five bits of the label's kind, and adds 2^32 to what it
+        returns for each. Without footprints ``skip`` is always 0.
+    check: address of ``uint64 check(const uint64* state, uint64 part)``, a bit for each property of a part that is
+        violated; a part is ``PER_CHECK`` properties.
+    words: 64-bit words per state. fanout: the most successors of a state.
+    initial: (k, words); duplicates are merged.
+    rule_start: (rules + 1); rule r owns the labels from ``rule_start[r]`` to ``rule_start[r + 1]``.
+    situation_of: (rules); the situation (see ``structs``) of a state that has steps of this rule only.
+    always, quiescent, terminal: masks of the properties that matter in every state, in quiescent states, in
+        states without any step. The check of every state is called only if ``always`` is not 0.
+    relevant: (words); the bits of a state that decide which properties of ``always`` are violated. All bits by
+        default. A state is checked only if they are not as in the state before.
+    """
 
     step: int
     check: int
@@ -60,9 +77,7 @@ class SearchProblem:
         """
         from conclave.search.memory.memory_search import MemorySearch
 
-        search = MemorySearch(
-            **vars(self), memory_limit=memory, decided_after=decided_after, threads=threads, footprints=footprints
-        )
+        search = MemorySearch(self, memory, decided_after, threads, footprints)
         if for_graph:
             search.note_transitions()
         return search
