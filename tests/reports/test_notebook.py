@@ -31,8 +31,12 @@ def test_the_words_of_messages_stand_above_all_lines() -> None:
     assert 0 < picture.rindex('class="shaft"') < picture.index('class="message"')
 
 
-def test_a_hostile_trace_is_a_picture_too() -> None:
-    ElementTree.fromstring(run(Hostile(), "say(i=<script>alert(1)</script>, j=x", "on_word")._repr_svg_())
+def test_a_hostile_trace_is_shown_as_text_and_adds_no_markup() -> None:
+    picture = ElementTree.fromstring(run(Hostile(), "say(i=<script>alert(1)</script>, j=x", "on_word")._repr_svg_())
+    tags = {element.tag.partition("}")[2] for element in picture.iter()}
+    assert tags <= {"svg", "style", "title", "g", "rect", "line", "path", "text"}
+    assert not [name for element in picture.iter() for name in element.attrib if name.startswith("on")]
+    assert {"<script>alert(1)</script>", "\"quoted\" & 'so' \\x1b[31m"} <= set(picture.itertext())
 
 
 def test_a_printed_trace_is_told_step_by_step() -> None:

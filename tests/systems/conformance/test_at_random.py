@@ -2,17 +2,37 @@
 
 from __future__ import annotations
 
-import pytest
-
 from conclave.models.bully import Bully
 from conclave.systems.conformance.at_random import at_random
 from conclave.systems.conformance.pair import Pair
-from tests.systems.conformance.bully_system import LosesCount, System, moody, with_nodes
+from tests.systems.conformance.bully_system import LosesCount, System, with_nodes
 
 
-@pytest.mark.parametrize("system", [with_nodes(LosesCount), moody(20)])
-def test_a_mistake_is_found(system: type[System]) -> None:
-    assert at_random(Pair(Bully(n=3, crashes=1), system), 100, "bully") is not None
+def test_a_run_ends_at_the_message_that_a_node_ignores() -> None:
+    difference = at_random(Pair(Bully(n=3, crashes=1), with_nodes(LosesCount)), 100, "bully")
+    last = difference.path[-1]
+    heard = 0
+    for step in difference.path:
+        if step.arguments[0] == last.arguments[0]:
+            heard = 0 if step.rule == "restart" else heard + (step.rule == "on_message")
+    assert (last.rule, heard) == ("on_message", 3)
+
+
+def test_a_mistake_that_does_not_recur_is_reported_at_its_step() -> None:
+    skipped = []
+
+    class Moody(System):
+        timeouts_so_far = 0
+
+        def step(self, rule: str, i: int) -> None:
+            Moody.timeouts_so_far += 1
+            if Moody.timeouts_so_far == 20:
+                skipped.append((rule, i))
+            else:
+                super().step(rule, i)
+
+    last = at_random(Pair(Bully(n=3, crashes=1), Moody), 100, "bully").path[-1]
+    assert [(last.rule, last.arguments[0].value)] == skipped
 
 
 def test_nothing_is_found_where_nothing_is_wrong() -> None:
