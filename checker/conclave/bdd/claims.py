@@ -6,22 +6,19 @@ stands, but may not be found.
 
 from __future__ import annotations
 
-from collections.abc import Iterator
-from dataclasses import dataclass, replace
-from itertools import islice, product
+from dataclasses import dataclass
 
 from conclave.bdd.encoding import Encoding, Step
 from conclave.bdd.variables import Unsupported
 from conclave.compiler.expr import Expr, Terms
+from conclave.compiler.state_formulas import StateFormulas
 from conclave.compiler.system import Predicate, TransitionSystem
 from conclave.language.formula import TRUE as ANY_STATE
-from conclave.language.formula import Atom, Branching, Formula, Implies, StepAtom, is_branching, is_propositional
-from conclave.language.negation_normal_form import NO, YES, All, Freed, Literal, Normal, Some, Till, Truth, normal
+from conclave.language.formula import Branching, Formula, Implies, is_branching, is_propositional
+from conclave.language.negation_normal_form import normal
+from conclave.language.patterns import MOST_CASES, Pattern, patterns_of
 from conclave.language.properties import Scope, is_asked_beside
 from conclave.liveness.step_names import is_named, step_names
-
-MOST_SHAPES = 64
-"""Cases into which the negation of a formula is split."""
 
 
 @dataclass(frozen=True)
@@ -85,115 +82,33 @@ def about_states(predicate: Predicate, scope: Scope) -> Claim:
 
 def about_runs(system: TransitionSystem, name: str, claim: Formula) -> Claim:
     """A temporal property, whose predicates are resolved. Its bad states are those in which one of them goes wrong."""
-    reader = _Reader(system)
-    runs = [reader.dead_ends(claim)] if is_branching(claim) else reader.shapes(normal(claim, positive=False))
-    return Claim(name, reader.terms.or_(*(one.fault for one in reader.predicates.values())), runs=tuple(runs))
+    formulas = StateFormulas(system)
+    if is_branching(claim):
+        runs = [_dead_ends(claim, formulas)]
+    elif (patterns := patterns_of(normal(claim, positive=False))) is None:
+        raise Unsupported(f"the formula has more than {MOST_CASES} cases")
+    else:
+        runs = [_bad_runs(pattern, formulas) for pattern in patterns]
+    return Claim(name, formulas.fault, runs=tuple(runs))
 
 
-class _Reader:
-    def __init__(self, system: TransitionSystem) -> None:
-        self._system, self.terms = system, Terms()
-        self.predicates: dict[Atom, Predicate] = {}
-
-    def dead_ends(self, claim: Formula) -> BadRuns:
-        """Of ``AG(p -> EF q)``: it holds if the steps that are owed lead from p to q on all fair runs."""
-        match claim:
-            case Branching("A", "G", (inner,)):
-                premise, then = (inner.left, inner.right) if isinstance(inner, Implies) else (ANY_STATE, inner)
-                match then:
-                    case Branching("E", "F", (goal,)) if is_propositional(premise) and is_propositional(goal):
-                        start, away = self._truth(normal(premise)), self._truth(normal(goal, positive=False))
-                        return BadRuns(False, (start,), (away,), owed_only=True)
-        raise Unsupported("of branching time, only AG(p -> EF q) is proved")
-
-    def shapes(self, of: Normal) -> list[BadRuns]:
-        """The runs of which a formula is true, and perhaps more."""
-        cases = list(islice(_cases(of), MOST_SHAPES + 1))
-        if len(cases) > MOST_SHAPES:
-            raise Unsupported(f"the formula has more than {MOST_SHAPES} cases")
-        return [self._shape(parts) for parts in cases]
-
-    def _shape(self, parts: list[Normal]) -> BadRuns:
-        shape = BadRuns(trigger=tuple(self._truth(part) for part in parts if _is_of_state(part)))
-        for part in parts:
-            if isinstance(part, Freed) and part.left == NO:
-                shape = self._always(shape, part.right, is_within=True)
-        for part in parts:
-            if isinstance(part, Till):  # what holds until then is left out
-                now = tuple(self._truth(one) for one in _conjuncts(part.right) if _is_of_state(one))
-                triggers = bool(now) and shape.from_start
-                shape = replace(shape, from_start=False, trigger=now) if triggers else shape
-                for one in _conjuncts(part.right):
-                    if isinstance(one, Freed) and one.left == NO:
-                        shape = self._always(shape, one.right, is_within=triggers)
-        return shape
-
-    def _always(self, shape: BadRuns, of: Normal, is_within: bool) -> BadRuns:
-        """With something that holds for ever: from the trigger on, or from some time on."""
-        for part in _conjuncts(of):
-            if _is_of_state(part) and is_within:
-                shape = replace(shape, within=(*shape.within, self._truth(part)))
-            elif _is_of_state(part):
-                shape = replace(shape, lasting=(*shape.lasting, self._truth(part)))
-            elif isinstance(part, Literal) and isinstance(part.of, StepAtom) and not part.positive:
-                step_names(self._system.model, part.of.name)  # raises for a name that there is not
-                shape = replace(shape, ceasing=(*shape.ceasing, part.of.name))
-            elif isinstance(part, Till) and _is_of_state(part.right):
-                shape = replace(shape, recurring=(*shape.recurring, self._truth(part.right)))
-        return shape
-
-    def _truth(self, of: Normal) -> Expr:
-        terms = self.terms
-        match of:
-            case Literal(Atom() as atom, positive):
-                if atom not in self.predicates:
-                    self.predicates[atom] = self._system.compile_predicate(atom.name, atom.predicate, atom.arguments)
-                return self.predicates[atom].value if positive else terms.not_(self.predicates[atom].value)
-            case All(parts):
-                return terms.and_(*map(self._truth, _sorted(parts)))
-            case Some(parts):
-                return terms.or_(*map(self._truth, _sorted(parts)))
-        assert isinstance(of, Truth)
-        return terms.bool(of.value)
+def _dead_ends(claim: Formula, formulas: StateFormulas) -> BadRuns:
+    """Of ``AG(p -> EF q)``: it holds if the steps that are owed lead from p to q on all fair runs."""
+    match claim:
+        case Branching("A", "G", (inner,)):
+            premise, then = (inner.left, inner.right) if isinstance(inner, Implies) else (ANY_STATE, inner)
+            match then:
+                case Branching("E", "F", (goal,)) if is_propositional(premise) and is_propositional(goal):
+                    start, away = formulas.value(normal(premise)), formulas.value(normal(goal, positive=False))
+                    return BadRuns(False, (start,), (away,), owed_only=True)
+    raise Unsupported("of branching time, only AG(p -> EF q) is proved")
 
 
-def _cases(of: Normal) -> Iterator[list[Normal]]:
-    """A formula as a disjunction of conjunctions, as far as that brings operators of time to the top."""
-    if isinstance(of, All):
-        for chosen in product(*(islice(_cases(part), MOST_SHAPES + 1) for part in _sorted(of.parts))):
-            yield [part for case in chosen for part in case]
-    elif isinstance(of, Some) and not _is_of_state(of):
-        for part in _sorted(of.parts):
-            yield from _cases(part)
-    elif isinstance(of, Till) and isinstance(of.right, Some) and not _is_of_state(of.right):
-        for part in _sorted(of.right.parts):
-            yield [Till(YES, part)]
-    elif of != NO:
-        yield [of]
-
-
-def _conjuncts(of: Normal) -> list[Normal]:
-    return _sorted(of.parts) if isinstance(of, All) else [of]
-
-
-def _is_of_state(of: Normal) -> bool:
-    if isinstance(of, All | Some):
-        return all(map(_is_of_state, of.parts))
-    return isinstance(of, Truth) or (isinstance(of, Literal) and isinstance(of.of, Atom))
-
-
-def _sorted(parts: frozenset[Normal]) -> list[Normal]:
-    """In an order that is the same in every process: certificates count on it."""
-    return sorted(parts, key=_text)
-
-
-def _text(of: Normal) -> str:
-    if isinstance(of, All | Some):
-        return f"{type(of).__name__}({', '.join(sorted(map(_text, of.parts)))})"
-    if isinstance(of, Literal):
-        return f"{of.of} {of.positive}"
-    return f"{type(of).__name__}({', '.join(map(_text, _operands(of)))})"
-
-
-def _operands(of: Normal) -> list[Normal]:
-    return [one for one in vars(of).values() if not isinstance(one, bool)]
+def _bad_runs(pattern: Pattern, formulas: StateFormulas) -> BadRuns:
+    for name in pattern.ceasing:
+        step_names(formulas.system.model, name)  # raises for an unknown name
+    first, trigger, within, lasting, recurring = (
+        tuple(map(formulas.value, parts))
+        for parts in (pattern.first, pattern.trigger, pattern.within, pattern.lasting, pattern.recurring)
+    )
+    return BadRuns(not trigger, trigger or first, within, lasting, recurring, pattern.ceasing)

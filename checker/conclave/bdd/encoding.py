@@ -16,7 +16,6 @@ from conclave.bdd.variables import Role, Unsupported, Variable, Variables
 from conclave.compiler.expr import Expr, Kind, Op, Terms
 from conclave.compiler.system import Block, Check, Instance, TransitionSystem
 from conclave.language.model import Rule
-from conclave.language.rules import Fairness, RuleKind
 from conclave.language.types import FifoLeaf
 from conclave.runs.horizon import HORIZONS
 
@@ -54,7 +53,7 @@ class Step:
     @property
     def is_owed(self) -> bool:
         """Whether a run may not end where it is enabled."""
-        return self.rule.fairness is not Fairness.NONE and self.rule.kind is not RuleKind.FAULT
+        return self.rule.is_fair
 
 
 def links_of(system: TransitionSystem) -> list[int]:

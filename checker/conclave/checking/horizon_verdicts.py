@@ -20,7 +20,7 @@ from conclave.base.errors import ModelFault
 from conclave.counterexamples.confirm import applied
 from conclave.language.formula import Formula, Not, Or, StepAtom, atoms_of, is_branching
 from conclave.language.model import State
-from conclave.language.rules import Fairness, RuleKind
+from conclave.language.rules import RuleKind
 from conclave.language.steps import Step
 from conclave.liveness.graph import BoolArray
 from conclave.liveness.in_vain import Suspects
@@ -103,7 +103,7 @@ class _Examination:
         """The states from which a goal is reached with more room, this one included; None if no run shows that."""
         room, ends = self._runs.more_room, self._suspects.ends_from(state)
         own = [one for one in room.model.rules if one.kind is not RuleKind.FAULT]
-        due = [one for one in own if one.fairness is not Fairness.NONE]
+        due = [rule for rule in own if rule.is_fair]
         for steps, rules in zip(WALKS, cycle((due, own, own, room.model.rules) if self._takes_all else (due,))):
             end = int(ends[self._random.randrange(ends.size)])
             if room.walks_to(room.state(self._runs.exploration.state(end)), rules, self._is_goal, steps, self._random):

@@ -98,6 +98,11 @@ class Rule:
         return self.named if self.actor is None else self.actor
 
     @property
+    def is_fair(self) -> bool:
+        """Whether the rule has fairness and is no fault, so that a run may not end while it is enabled."""
+        return self.fairness is not Fairness.NONE and self.kind is not RuleKind.FAULT
+
+    @property
     def acts(self) -> bool:
         """Whether a node takes the step, which it does only while it is up."""
         return self.actor is not None and self.kind is not RuleKind.FAULT

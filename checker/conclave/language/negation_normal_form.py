@@ -220,3 +220,22 @@ def freed(left: Normal, right: Normal) -> Normal:
     if isinstance(right, Freed) and left in (NO, right.left):
         return right if left == right.left else freed(NO, right.right)
     return Freed(left, right)
+
+
+def in_order(parts: frozenset[Normal]) -> list[Normal]:
+    """The operands of ``All`` or ``Some`` in an order that is the same in every process, as certificates require."""
+    return sorted(parts, key=_text)
+
+
+def _text(formula: Normal) -> str:
+    if isinstance(formula, Literal):
+        return f"{formula.of} {formula.positive}"
+    if isinstance(formula, All | Some):
+        operands = sorted(map(_text, formula.parts))
+    else:
+        operands = [] if isinstance(formula, Truth) else [*map(_text, vars(formula).values())]
+    return f"{_TAGS[type(formula)]}({', '.join(operands)})"
+
+
+_TAGS = {Truth: "Truth", All: "All", Some: "Some", After: "After", Till: "Till", Freed: "Freed"}
+"""Stored certificates depend on the order of these strings, so they must not follow the names of the classes."""

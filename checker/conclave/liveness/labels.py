@@ -89,7 +89,7 @@ class Labels:
         of_label: Int32Array = np.full(self.count, -1, np.int32)
         for place, label, message, block in self._places():
             rule = self.system.rules[block.rule]
-            if rule.fairness is Owed.NONE or rule.kind is RuleKind.FAULT:
+            if not rule.is_fair:
                 continue
             key = self._choice(block, label, message)
             if (group := rule.group(block.arguments)) is not None:

@@ -2,20 +2,12 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass, replace
+from collections.abc import Sequence
+from dataclasses import dataclass
 
-from conclave.language.formula import (
-    TRUE,
-    Always,
-    And,
-    Eventually,
-    Formula,
-    Implies,
-    LeadsTo,
-    Not,
-    Or,
-    is_propositional,
-)
+from conclave.language.formula import FALSE, TRUE, Always, And, Constant, Eventually, Formula, Or
+from conclave.language.negation_normal_form import All, Literal, Normal, Some, Truth, in_order, normal
+from conclave.language.patterns import Pattern, patterns_of
 
 MOST_SETS = 30
 """Acceptance sets are bits of 32."""
@@ -52,47 +44,38 @@ def conjuncts(claim: Formula) -> list[Formula]:
 
 
 def shape_of(claim: Formula) -> FormulaShape | None:
-    """The shape of the violations of a formula, or None where it takes an automaton."""
-    match claim:
-        case _ if is_propositional(claim):
-            return FormulaShape(None, TRUE, first=~claim)
-        case _ if (settled := settled_in_one(claim)) is not None:
-            return FormulaShape(None, TRUE, tuple(~p for p in settled))
-        case Eventually(p) if is_propositional(p):
-            return FormulaShape(None, ~p)
-        case Or(Eventually(p), rest) if is_propositional(p) and (shape := _from_the_start(rest)):
-            return replace(shape, hold=_and_not(shape.hold, p))
-        case Or(rest, Eventually(p)) if is_propositional(p) and (shape := _from_the_start(rest)):
-            return replace(shape, hold=_and_not(shape.hold, p))
-        case Always(Eventually(p)) if is_propositional(p):
-            return FormulaShape(~p, ~p)
-        case Always(Implies(p, Eventually(q)) | Or(Not(p), Eventually(q)) | Or(Eventually(q), Not(p))) | LeadsTo(
-            p, q
-        ) if is_propositional(p) and is_propositional(q):
-            return FormulaShape(p & ~q, ~q)
-        case Always(p) if is_propositional(p):
-            return FormulaShape(~p, TRUE)
-        case _:
-            return None
-
-
-def _from_the_start(claim: Formula) -> FormulaShape | None:
-    """The shape, if what it says of a violating run holds of all its states."""
-    shape = shape_of(claim)
-    return shape if shape is not None and shape.trigger is None else None
-
-
-def _and_not(hold: Formula, p: Formula) -> Formula:
-    return ~p if hold == TRUE else hold & ~p
-
-
-def settled_in_one(claim: Formula) -> tuple[Formula, ...] | None:
-    """The predicates of "in the end one of these holds for ever"; None for any other formula, or too many of them."""
-    match claim:
-        case Eventually(Always(p)) if is_propositional(p):
-            return (p,)
-        case Or(left, right):
-            one, other = settled_in_one(left), settled_in_one(right)
-            if one is not None and other is not None and len(one) + len(other) <= MOST_SETS:
-                return one + other
+    """The shape of exactly the runs that violate a formula, or None if it takes an automaton."""
+    violation = normal(claim, positive=False)
+    match patterns_of(violation):
+        case []:
+            return FormulaShape(None, TRUE, first=FALSE)
+        case [Pattern(first, trigger, within, lasting, recurring)] if len(recurring) <= MOST_SETS:
+            hold, recur = _all(within + lasting), tuple(map(_formula, recurring))
+            if not trigger and not lasting:
+                shape = FormulaShape(None, hold, recur, _all(first))
+            else:
+                shape = FormulaShape(_all(trigger + within + lasting), hold)
+            # The shape may say less than the formula. It counts only if its own formula is the same.
+            forever = Always(_joined(And, [shape.hold, *map(Eventually, shape.recur)]))
+            meaning = shape.first & forever if shape.trigger is None else Eventually(_all(trigger) & forever)
+            return shape if normal(meaning) == violation else None
     return None
+
+
+def _all(parts: Sequence[Normal]) -> Formula:
+    return _joined(And, [*map(_formula, parts)]) if parts else TRUE
+
+
+def _formula(state: Normal) -> Formula:
+    if isinstance(state, All | Some):
+        return _joined(And if isinstance(state, All) else Or, [*map(_formula, in_order(state.parts))])
+    if isinstance(state, Literal):
+        return state.of if state.positive else ~state.of
+    assert isinstance(state, Truth)
+    return Constant(state.value)
+
+
+def _joined(operator: type[And | Or], parts: Sequence[Formula]) -> Formula:
+    """The parts as a balanced tree, since a chain of thousands would overflow the stack."""
+    half = len(parts) // 2
+    return operator(_joined(operator, parts[:half]), _joined(operator, parts[half:])) if half else parts[0]

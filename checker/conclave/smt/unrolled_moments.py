@@ -16,7 +16,7 @@ from conclave.base.deadline import keep_going
 from conclave.compiler.system import Instance, Predicate
 from conclave.language.formula import Atom
 from conclave.language.rules import Fairness as Owed
-from conclave.language.rules import Per, RuleKind
+from conclave.language.rules import Per
 from conclave.language.steps import Argument
 from conclave.smt import queue_slots
 from conclave.smt.encoding import EncodedInstance, Encoding
@@ -46,7 +46,7 @@ def owing(encoding: Encoding) -> list[Owing]:
     found: dict[Hashable, list[int]] = {}
     for index, encoded in enumerate(encoding.instances):
         rule = system.rules[encoded.instance.rule]
-        if rule.fairness is Owed.NONE or rule.kind is RuleKind.FAULT:
+        if not rule.is_fair:
             continue
         drawn = {parameter.name for parameter in rule.parameters if parameter.drawn}
         chosen = tuple(a for a in encoded.instance.arguments if a.name not in drawn)

@@ -30,7 +30,7 @@ from conclave.language.model import Model, Rule
 from conclave.language.negation_normal_form import All, Literal, Normal, Some, Truth, normal
 from conclave.language.network import Order
 from conclave.language.properties import Property, is_asked_beside
-from conclave.language.rules import Fairness, RuleKind
+from conclave.language.rules import RuleKind
 from conclave.language.timers import tick
 from conclave.smt.solvers import check
 
@@ -106,7 +106,7 @@ class Endings:
 
     def goes_on(self, rule: Rule) -> bool:
         """Whether no run ends where a rule has a step."""
-        return rule.kind is not RuleKind.FAULT and rule.fairness is not Fairness.NONE
+        return rule.is_fair
 
     def _about(self, step: Step) -> Iterator[Question]:
         """That a step lowers something, and raises nothing before."""

@@ -1,0 +1,35 @@
+"""Boolean combinations of a model's predicates, compiled to expressions."""
+
+from __future__ import annotations
+
+from conclave.compiler.expr import Expr, Terms
+from conclave.compiler.system import Predicate, TransitionSystem
+from conclave.language.formula import Atom
+from conclave.language.negation_normal_form import All, Literal, Normal, Some, Truth, in_order
+
+
+class StateFormulas:
+    """Compiles formulas about one state, and collects the ``predicates`` that they use."""
+
+    def __init__(self, system: TransitionSystem) -> None:
+        self.system, self.terms = system, Terms()
+        self.predicates: dict[Atom, Predicate] = {}
+
+    def value(self, formula: Normal) -> Expr:
+        """The expression that is true in the states that satisfy a formula."""
+        match formula:
+            case Literal(Atom() as atom, positive):
+                if atom not in self.predicates:
+                    self.predicates[atom] = self.system.compile_predicate(atom.name, atom.predicate, atom.arguments)
+                return self.predicates[atom].value if positive else self.terms.not_(self.predicates[atom].value)
+            case All(parts):
+                return self.terms.and_(*map(self.value, in_order(parts)))
+            case Some(parts):
+                return self.terms.or_(*map(self.value, in_order(parts)))
+        assert isinstance(formula, Truth)
+        return self.terms.bool(formula.value)
+
+    @property
+    def fault(self) -> Expr:
+        """True in the states in which a predicate that was used so far is a model error."""
+        return self.terms.or_(*(predicate.fault for predicate in self.predicates.values()))

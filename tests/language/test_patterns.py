@@ -1,0 +1,84 @@
+"""Patterns and shapes against the definitions of the temporal operators, on random lassos."""
+
+from __future__ import annotations
+
+from collections import Counter
+from functools import reduce
+from random import Random
+
+import pytest
+
+from conclave.language import formula as f
+from conclave.language.negation_normal_form import normal
+from conclave.language.patterns import Pattern, patterns_of
+from conclave.liveness.lasso import Lasso
+from conclave.liveness.shapes import FormulaShape, _all, shape_of
+from tests.liveness.generate import ATOMS, STEPS, common_formula, random_formula
+from tests.liveness.oracle import Case, satisfies
+from tests.random_cases import cases
+
+P, Q, R = map(f.Atom, ATOMS)
+
+
+def random_run(rng: Random):
+    """The function that says whether a formula is true of one random lasso."""
+    length = rng.randint(1, 5)
+    start = rng.randrange(length)
+    atoms = {name: [rng.random() < 0.5 for _ in range(length)] for name in ATOMS}
+    steps = {name: [rng.random() < 0.3 for _ in range(length)] for name in STEPS}
+    moves = [(state, state + 1 if state + 1 < length else start) for state in range(length)]
+    case = Case([[move] for move in moves], [0], atoms, steps, [-1] * length)
+    return lambda claim: satisfies(case, Lasso(0, tuple(moves[:start]), tuple(moves[start:])), claim)
+
+
+def meaning(first, trigger, hold, later) -> f.Formula:
+    forever = reduce(f.And, later, f.always(hold))
+    return first & (forever if trigger is None else f.eventually(trigger & forever))
+
+
+def of_pattern(pattern: Pattern) -> f.Formula:
+    later = [f.eventually_always(_all(pattern.lasting))]
+    later += [f.always_eventually(_all([part])) for part in pattern.recurring]
+    later += [f.eventually_always(~f.step(name)) for name in pattern.ceasing]
+    trigger = _all(pattern.trigger) if pattern.trigger else None
+    return meaning(_all(pattern.first), trigger, _all(pattern.within), later)
+
+
+def of_shape(shape: FormulaShape) -> f.Formula:
+    first = shape.first if shape.trigger is None else f.TRUE  # as the search reads it
+    return meaning(first, shape.trigger, shape.hold, map(f.always_eventually, shape.recur))
+
+
+def test_patterns_cover_all_violations_and_shapes_are_exactly_these() -> None:
+    seen = Counter()
+    for seed in range(cases(800)):
+        rng = Random(seed)
+        claim = random_formula(rng, rng.randint(1, 4)) if seed % 3 else common_formula(rng) | common_formula(rng)
+        patterns, shape = patterns_of(normal(claim, positive=False)), shape_of(claim)
+        for _ in range(8):
+            is_true = random_run(rng)
+            is_violated, matches = not is_true(claim), any(is_true(of_pattern(pattern)) for pattern in patterns)
+            assert matches or not is_violated, (seed, str(claim))
+            assert shape is None or is_true(of_shape(shape)) == is_violated, (seed, str(claim))
+            seen[shape is None, matches, is_violated] += 1
+    assert len(seen) == 5 and min(seen.values()) > 100, seen
+
+
+@pytest.mark.parametrize(
+    "claim",
+    [
+        P | Q,
+        f.always(P),
+        f.eventually(P & Q),
+        f.always_eventually(P),
+        f.eventually_always(P) | f.eventually_always(Q | R),
+        f.eventually(P) | f.eventually_always(Q),
+        f.leads_to(P, Q),
+        f.always(f.implies(P, f.eventually(Q))),
+        f.always(f.eventually(Q) | ~P),
+        f.eventually(True),
+    ],
+    ids=str,
+)
+def test_common_formulas_need_no_automaton(claim: f.Formula) -> None:
+    assert shape_of(claim) is not None
