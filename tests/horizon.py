@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from conclave.compiler.system import TransitionSystem
-from conclave.language.counters import forget_lost
+from conclave.language.counters import forgetting
 from conclave.language.model import Model, Rule, State
 from conclave.language.properties import Scope, is_asked_beside
 from conclave.language.steps import Step
@@ -18,8 +18,7 @@ class UpToHorizon(Interpreter):
     def of(cls, system: TransitionSystem) -> UpToHorizon:
         """Of another instance of a model that was compiled."""
         model = type(system.model)(**system.model.parameters)
-        forget_lost(model, [one.name for one in system.model.counting if one.is_by_node])
-        return cls(model)
+        return cls(forgetting(model, [one.name for one in system.model.counting if one.is_by_node]))
 
     def outcomes(self, state: State) -> list[StepOutcome]:
         rules = {rule.name: rule for rule in self.model.rules}

@@ -77,13 +77,12 @@ def test_a_class_within_a_function_cannot_be_found() -> None:
 def test_a_run_of_another_engine_leaves_the_explorers_model_as_it_is() -> None:
     from conclave.checking.companion import Companion
     from conclave.checking.suites.worker_results import to_bytes
-    from conclave.language.counters import forget_lost
+    from conclave.language.counters import forgetting
     from conclave.runs.replay import replay
     from conclave.runs.verdict import Verdict
 
     mine, theirs = (find_model("paxos")(crashes=1) for _ in range(2))
-    forget_lost(mine, ["round"])
-    forget_lost(theirs, [])
+    mine = forgetting(mine, ["round"])
     trace = replay(theirs, next(iter(theirs.initial_states())), [])
     data = to_bytes(Verdict("uniqueness", Outcome.VIOLATED, "", "bmc", trace=trace))
     companion = Companion(Request(mine), "bmc", MEMORY, lambda found: None)

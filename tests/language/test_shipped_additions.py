@@ -19,7 +19,7 @@ CASES = [
     ("bully", "Bully", "cut_links", {"n": 2, "crashes": 1}),
     ("ring", "Ring", "cut_links", {"n": 2}),
     ("raft", "Raft", "was_wished", {"n": 2, "take_overs": 2, "has_leader": True}),
-    ("raft_members", "RaftMembers", "removed_stand", {"n": 2, "members": 1, "learners": True}),
+    ("raft_members", "RaftMembers", "removed_stand", {"n": 3, "members": 1, "learners": True, "entries": 1}),
     ("zookeeper", "Zookeeper", "joins_this_round", {"n": 2, "crashes": 1, "restarts": 1}),
     ("zookeeper", "Zookeeper", "names", {"n": 2, "crashes": 1, "restarts": 1}),
 ]

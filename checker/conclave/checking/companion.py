@@ -26,7 +26,6 @@ from conclave.base.errors import ConclaveError
 from conclave.base.waiting import LOOK
 from conclave.checking.engine import ask
 from conclave.checking.find_model import loaded_from, models_in_file
-from conclave.language.sizes import resized
 from conclave.runs.progress import Progress
 from conclave.runs.request import Request
 from conclave.runs.verdict import Outcome, Verdict
@@ -120,10 +119,8 @@ class Companion:
         """The verdict, its run replayed here; None if the process has loaded another text than this one."""
         from conclave.checking.suites.worker_results import from_bytes
 
-        # Engines differ in whose counters they forget, which a model notes: the explorer's must not change.
-        model = self._request.model
         try:
-            return cast(Verdict, from_bytes(found.data, lambda: resized(model, {}) if model.counting else model))
+            return cast(Verdict, from_bytes(found.data, lambda: self._request.model))
         except (ConclaveError, LookupError, TypeError, ValueError):
             return None
 

@@ -56,6 +56,7 @@ class DiagramRun:
             names = ", ".join(self._asked)
             raise UsageError(f"--certificate is about one property: name it with --property, one of: {names}")
         self._judge = Judge(DIAGRAMS, scope_in_words(request.model))
+        self._model = request.model
         self._verdicts: dict[str, Verdict] = {}
         self._notes: list[str] = []
         self._left_out = frozenset[str]()
@@ -69,6 +70,7 @@ class DiagramRun:
                 subjects = list(self._subjects())
         except GaveUp as problem:
             return not_compiled(request, DIAGRAMS, problem)
+        self._model = subjects[-1].system.model
         left_out = {**request.chosen.left_out, **left_out_of(request.chosen.states, subjects[-1].system)}
         self._left_out = frozenset(left_out)
         names = [name for name, one in self._asked.items() if name not in left_out and getattr(one, "is_plain", True)]
@@ -88,7 +90,7 @@ class DiagramRun:
             self._verdicts[name] = self._judge.says(self._asked[name], Outcome.UNKNOWN, why)
         order = dict.fromkeys([NO_MODEL_ERROR.name, *self._asked])
         return Run(
-            request.model,
+            self._model,
             request.name,
             shown_parameters(request.model),
             tuple(self._verdicts[name] for name in order if name in self._verdicts),
@@ -132,7 +134,7 @@ class DiagramRun:
             request.watcher(replace(progress, left_out=self._left_out, is_promising=is_promising))
 
     def _refuted(self, found: Refuted) -> list[Verdict]:
-        trace = replay(self._request.model, found.initial, found.steps)
+        trace = replay(self._model, found.initial, found.steps)
         judge = replace(self._judge, scope=f"{self._judge.scope}, by decision diagrams")
         if trace.fault is not None:
             return [judge.failed(NO_MODEL_ERROR, trace.fault, trace)]

@@ -76,7 +76,7 @@ class GrowingCounters:
             trace = replay(model, found.initial, steps)
         except ReplayError:
             return None
-        return replace(found, steps=tuple(_own_step(Interpreter(model), one) for one in trace))
+        return replace(found, steps=tuple(_own_step(Interpreter(model), one) for one in trace), is_lowered=True)
 
 
 def _own_step(interpreter: Interpreter, taken: TraceStep) -> Step:

@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Callable, Collection, Hashable
 from typing import Any
 
-from conclave.language.counters import moved, numbers_in
+from conclave.language.counters import ENABLED_STEPS, moved, numbers_in
 from conclave.language.formula import Atom, Formula, atoms_of, steps_of
 from conclave.language.model import Model, State
 from conclave.language.rules import Fairness as Owed
@@ -35,7 +35,7 @@ class Observer:
         self.kinds: list[Kind] = []
         self._rules = {rule.name: rule for rule in model.rules}
         self._groups: dict[Hashable, int] = {}
-        self._enabled: dict[State, tuple[Step, ...]] = vars(model).setdefault("__enabled__", {})
+        self._enabled: dict[State, tuple[Step, ...]] = vars(model).setdefault(ENABLED_STEPS, {})
         """Shared by all observers of the model: the counterexamples of its properties pass the same states."""
 
     def enabled(self, state: State) -> tuple[Step, ...]:

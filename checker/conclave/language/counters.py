@@ -8,13 +8,18 @@ from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterator, Mapping
 from dataclasses import dataclass, replace
-from typing import Any
+from typing import Any, TypeVar
 
 from conclave.base.errors import ModelMistake
 from conclave.language import types
 from conclave.language.domains import Bound, Domain, Map, declared, is_same
 from conclave.language.expressions import evaluate
 from conclave.language.types import CounterType, Plain, Type
+
+M = TypeVar("M")
+
+ENABLED_STEPS = "__enabled__"
+"""Where a model caches the enabled steps of states. They depend on whose counters it ignores."""
 
 ENDLESS = 1 << 12
 """The spread in a model that keeps the numbers themselves: more than a run that is told takes, and few bits."""
@@ -127,7 +132,8 @@ class Counting:
     """A variable with endless numbers, and its place in a state.
 
     has_nodes: whether each node has a value of its own in it, and the model tells who is down for good. is_by_node:
-    whether what such nodes have does not count, since nothing depends on it; who compiles the model finds that out.
+    whether what such nodes have does not count, since nothing depends on it; the compiler finds that out, and says so
+    in the model of its transition system (see ``forgetting``).
     """
 
     place: int
@@ -163,10 +169,19 @@ def counting(model: Any, variables: Mapping[str, Type]) -> tuple[Counting, ...]:
     return tuple(found)
 
 
-def forget_lost(model: Any, variables: Collection[str]) -> None:
-    """Let what nodes hold that are down for good not count in some variables, and count in all others."""
-    counting = (replace(one, is_by_node=one.has_nodes and one.name in variables) for one in model.counting)
-    vars(model)["counting"] = tuple(counting)
+def forgetting(model: M, variables: Collection[str]) -> M:
+    """The same model, but it ignores the counters of permanently crashed nodes in exactly these variables.
+
+    The given model stays as it is. A copy shares its types, rules and warnings.
+    """
+    original: Any = model
+    wanted = tuple(replace(part, is_by_node=part.has_nodes and part.name in variables) for part in original.counting)
+    if wanted == original.counting:
+        return model
+    copy = object.__new__(type(model))
+    vars(copy).update(vars(model), counting=wanted, _state=dict(original._state))
+    vars(copy).pop(ENABLED_STEPS, None)
+    return copy
 
 
 def lost_in(model: Any, one: Counting) -> set[int]:

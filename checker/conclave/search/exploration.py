@@ -56,7 +56,7 @@ class Exploration:
     @property
     def model(self) -> Model:
         """What was explored."""
-        return self.request.model
+        return self.system.model
 
     @property
     def is_reduced(self) -> bool:

@@ -27,6 +27,7 @@ class SymbolicResult:
     listed: how many states were listed without Z3, on which the answer rests; 0 where Z3 alone gave it.
     interrupted: whether somebody stopped the engine.
     method: which of several methods of the engine has found the run, in words.
+    is_lowered: whether the run was found with growing counters, and then translated to the model as it was given.
     """
 
     outcome: Outcome
@@ -40,6 +41,7 @@ class SymbolicResult:
     listed: int = 0
     interrupted: bool = False
     method: str = ""
+    is_lowered: bool = False
 
     def by(self, method: str) -> SymbolicResult:
         """The same, as the answer of a method. The reason of a proof names it."""

@@ -47,6 +47,11 @@ class SymbolicEngines:
         """The system."""
         return self._given if isinstance(self._given, TransitionSystem) else self._given()
 
+    @property
+    def is_compiled(self) -> bool:
+        """Whether the system has been needed."""
+        return "system" in vars(self)
+
     @cached_property
     def encoding(self) -> Encoding:
         """The system in Z3."""

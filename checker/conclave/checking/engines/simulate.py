@@ -328,7 +328,7 @@ class Simulation:
 
     def _trace(self, start: State, path: Labels, fails: bool) -> Trace:
         """The run as the interpreter makes it, with a step at its end that goes wrong if there is to be one."""
-        model, system = self.request.model, self.native.system
+        model, system = self.native.system.model, self.native.system
         interpreter, state, steps = Interpreter(model), start, list[Step]()
         for label in path.tolist():
             steps.append(system.step(label, system.encode(state)))
@@ -437,7 +437,7 @@ class SimulateEngine(Engine):
         except (GaveUp, KeyboardInterrupt):
             interrupted = request.deadline.left != 0
         return Run(
-            model,
+            system.model,
             request.name,
             shown_parameters(model),
             tuple(simulation.verdicts()),

@@ -67,6 +67,10 @@ class Asked:
         """The system that is searched first."""
         return (self.engines if self.growing is None else self.growing.engines).system
 
+    def model_of(self, result: SymbolicResult) -> Model:
+        """The model in which the run of a result is replayed."""
+        return self.model if result.is_lowered else self.engines.system.model
+
 
 FIRST_DEPTHS = (3, 6)
 """To these depths all properties are searched before one is searched farther."""
@@ -149,7 +153,7 @@ class SymbolicEngine(Engine):
                 break
         notes.append(f"{request.deadline.elapsed:.2f} s in all")
         return Run(
-            request.model,
+            engines.system.model if engines.is_compiled else request.model,
             request.name,
             shown_parameters(request.model),
             tuple(verdicts.values()),
@@ -241,7 +245,7 @@ def state_verdict(asked: Asked, k: int, effort: Effort) -> tuple[Verdict, Symbol
     vacuous = one.lacking.what if says_nothing and one.lacking is not None else None
     verdict = judge.says(one, found.outcome, found.reason, vacuous=vacuous)
     if found.initial is not None:
-        trace = replay(model, found.initial, found.steps)
+        trace = replay(asked.model_of(found), found.initial, found.steps)
         if trace.fault is not None:
             verdict = judge.failed(one, trace.fault, trace)
         else:
@@ -283,7 +287,9 @@ def lasso_verdict(
     def verdict_of(found: SymbolicResult) -> tuple[Verdict, SymbolicResult]:
         verdict = judge.says(one, found.outcome, found.reason)
         if found.initial is not None:
-            verdict = violated(verdict, replay(model, found.initial, found.steps, found.loop_start), one, claim)
+            verdict = violated(
+                verdict, replay(asked.model_of(found), found.initial, found.steps, found.loop_start), one, claim
+            )
         return replace(verdict, depth=found.depth, seconds=time.perf_counter() - started), found
 
     if by_ends is not None and by_ends.outcome is Outcome.HOLDS and cut and not _owes_nothing_there(asked, claim, half):

@@ -17,7 +17,7 @@ from typing import Any
 from conclave.base.errors import Position
 from conclave.base.sent_files import as_sent
 from conclave.checking.suites.compare import Checked
-from conclave.language.counters import forget_lost
+from conclave.language.counters import forgetting
 from conclave.language.model import Model
 from conclave.language.sizes import enlarged, resized
 from conclave.language.steps import Argument, Step
@@ -39,9 +39,15 @@ def from_bytes(data: bytes, bound: Callable[[], Model]) -> Checked:
     return found
 
 
+_ModelKey = tuple[tuple[tuple[str, int], ...], tuple[str, ...]]
+"""A model's enlarged sizes, and the variables in which it ignores the counters of permanently crashed nodes."""
+
+
 class _Writer(pickle.Pickler):
-    def persistent_id(self, thing: Any) -> tuple[tuple[str, int], ...] | None:
-        return tuple(enlarged(thing).items()) if isinstance(thing, Model) else None
+    def persistent_id(self, thing: Any) -> _ModelKey | None:
+        if not isinstance(thing, Model):
+            return None
+        return tuple(enlarged(thing).items()), tuple(part.name for part in thing.counting if part.is_by_node)
 
     def reducer_override(self, thing: Any) -> Any:
         if isinstance(thing, Position):
@@ -51,27 +57,23 @@ class _Writer(pickle.Pickler):
         types = thing.model.variables.values()
         initial = [of.split(value) for of, value in zip(types, thing.initial, strict=True)]
         steps = [(one.step.rule, [a.type.split(a.value) for a in one.step.arguments]) for one in thing]
-        lost = [one.name for one in thing.model.counting if one.is_by_node]
-        return _replayed, (thing.model, initial, steps, thing.loop_start, thing.remark, lost)
+        return _replayed, (thing.model, initial, steps, thing.loop_start, thing.remark)
 
 
 class _Reader(pickle.Unpickler):
     def __init__(self, source: io.BytesIO, bound: Callable[[], Model]) -> None:
         super().__init__(source)
-        self._bound = cache(lambda sizes: _with_sizes(bound(), dict(sizes)))
+        self._bound = cache(lambda sizes, lost: forgetting(_with_sizes(bound(), dict(sizes)), lost))
 
-    def persistent_load(self, sizes: tuple[tuple[str, int], ...]) -> Model:
-        return self._bound(sizes)
+    def persistent_load(self, key: _ModelKey) -> Model:
+        return self._bound(*key)
 
 
 def _with_sizes(model: Model, sizes: dict[str, int]) -> Model:
     return model if sizes == enlarged(model) else resized(model, sizes)
 
 
-def _replayed(
-    model: Model, initial: list[Any], steps: list[Any], loop_start: int | None, remark: str, lost: list[str]
-) -> Trace:
-    forget_lost(model, lost)
+def _replayed(model: Model, initial: list[Any], steps: list[Any], loop_start: int | None, remark: str) -> Trace:
     state = tuple(of.join(leaves) for of, leaves in zip(model.variables.values(), initial, strict=True))
     rules = {rule.name: rule for rule in model.rules}
     made = [

@@ -42,14 +42,14 @@ class Explorer:
 
     @cached_property
     def _walk(self) -> Walk:
-        return Walk(self.run.model)
+        return Walk((self.page and self.page.model) or self.run.model)
 
     def data(self, trace: Trace) -> dict[str, Any]:
         """For the script of the report: the command, and where the run is in the page."""
         found: dict[str, Any] = {"command": f"conclave explore {self.run.title}"}
         if self.page is not None and trace.initial in self._walk.initial:
             found |= {"page": self.identity, "initial": self._walk.number_of(trace.initial)}
-            found["steps"] = names_with_distances(self.run.model, trace)
+            found["steps"] = names_with_distances(self._walk.model, trace)
         return found
 
 

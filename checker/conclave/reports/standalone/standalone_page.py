@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from os import PathLike, fspath
 from pathlib import Path
 from typing import Any
@@ -43,6 +43,8 @@ class StandalonePage:
     html: str
     scripts: tuple[str, ...] = ()
     """Those in it, for the policy of a page that opens this one in a frame."""
+    model: Model | None = field(default=None, compare=False, repr=False)
+    """The model whose steps the page takes."""
 
     def save(self, path: str | PathLike[str]) -> None:
         """Write the page to a file; it opens from anywhere."""
@@ -80,10 +82,12 @@ def standalone_page(
     names += [one.name for one in further_properties(model)]
     if count_initial(model) > MOST_INITIAL:
         names = [*(one.name for one in properties), *names]
-    data = ModelData(system, properties, title, _told(model, check(names)) if names else ())
+    data = ModelData(system, properties, title, _told(system.model, check(names)) if names else ())
     summary = " ".join((type(model).__doc__ or "").split("\n\n")[0].split())
     script = program(data)
-    return StandalonePage(title, live_page(title, summary, script, warnings_of(model)), (script, client()))
+    return StandalonePage(
+        title, live_page(title, summary, script, warnings_of(model)), (script, client()), system.model
+    )
 
 
 def program(data: ModelData) -> str:

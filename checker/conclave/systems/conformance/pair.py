@@ -39,7 +39,8 @@ class Pair:
     """What all runs have in common. doubt: why the sizes that were found for the model may not suffice."""
 
     def __init__(self, model: Model, start: Callable[..., Any], doubt: str = "") -> None:
-        self.model, self.start, self.ways = model, start, Ways(model, doubt)
+        self.start, self.ways = start, Ways(model, doubt)
+        self.model = self.ways.model
         self.real = that_counts_on(model) if model.counting else model
         """With endless numbers as they are, where states of the model keep only the distances between them."""
         self.seen: Model = type(self.real)(**model.parameters)

@@ -36,8 +36,8 @@ class Ways:
     """
 
     def __init__(self, model: Model, doubt: str = "") -> None:
-        self._model, self._doubt = model, doubt
         self._native = compile_native(compile_model(model, []))
+        self.model, self._doubt = self._native.system.model, doubt
         self._kinds = np.zeros(self._native.system.labels + 1, np.uint32)
         self._known: dict[Place, tuple[Way, ...]] = {}
         self.initial: list[Place] = [row.tobytes() for row in self._native.initial]
@@ -55,7 +55,7 @@ class Ways:
         return self._known[place]
 
     def _why_no_way(self, state: State) -> str:
-        interpreter = Interpreter(self._model)
+        interpreter = Interpreter(self.model)
         for step in interpreter.possible(state):
             outcome = interpreter.perform(state, step)
             if outcome is not None and isinstance(outcome.fault, Overflow) and outcome.fault.size.is_open:
