@@ -13,7 +13,7 @@ from conclave.language.counters import lowest_form
 from conclave.runs.interpreter import Interpreter
 
 QUICK = ("paxos", "raft", "raft-log", "lease", "bully")
-CACHES = ("__loaded__", "_resolved")
+CACHES = ("__loaded__", "_resolved", "__conclave_warnings__")
 
 
 def attributes(model):

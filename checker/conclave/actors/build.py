@@ -16,6 +16,7 @@ from conclave.actors.numbering import Numbering, Sort
 from conclave.actors.tables import TABLES, Question, Tables, question_of, rightful
 from conclave.actors.words import message_words
 from conclave.base.errors import ModelMistake, UsageError
+from conclave.language.binding import parameter_values
 from conclave.language.bound_rules import Rule
 from conclave.language.marks import INVARIANT, KINDS, REACHABLE, put_mark
 from conclave.language.model import Model, State
@@ -146,7 +147,7 @@ def _names_leader(kind: type[Actor]) -> bool:
 
 def _values(of: Any, parameters: Mapping[str, Any]) -> dict[str, Any]:
     """The value of each parameter; raises ``UsageError`` as ``Model`` does."""
-    values = Model._bind(object.__new__(of), {name: one for name, one in parameters.items() if name != SIZES})
+    values = parameter_values(of, {name: one for name, one in parameters.items() if name != SIZES})
     for name, value in values.items():
         if hasattr(of.declared_parameters[name], "for_each") and not isinstance(value, tuple):
             values[name] = (value,) * values["n"]

@@ -12,7 +12,7 @@ from conclave.language.model import Model
 
 def demand_not_listed(model: Model) -> None:
     """Raise ``ModelMistake`` where a method does more with such a type than to make a value of it."""
-    classes = [cls for cls in type(model).__mro__ if cls not in (object, Model)]
+    classes = [cls for cls in type(model).__mro__ if cls not in Model.__mro__]
     names = {
         name
         for cls in classes

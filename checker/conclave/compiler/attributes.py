@@ -155,7 +155,7 @@ def _member(run: Evaluator, base: SelfReference, name: str, node: Node) -> Any:
                 return Static(of)
             if isinstance(value, (Domain, Parameter)):
                 break
-            if owner is Model and name not in _OF_MODEL:
+            if owner in Model.__mro__[:-1] and name not in _OF_MODEL:
                 raise run.refuse(f"self.{name} belongs to the tool", "a model has its own variables only", node)
             return _of_class(run, value, name, SelfReference(), type(model), node)
     if name in model.networks:

@@ -34,7 +34,7 @@ def mistakes_in_source(model: Model) -> list[ModelMistake]:
     functions = [rule.function for rule in model.rules if rule.action is Action.METHOD and rule.function]
     names = (*model.invariant_names, *model.initial_names, "is_alive")
     functions += [getattr(type(model), name) for name in names if hasattr(type(model), name)]
-    twice = [one for cls in type(model).__mro__ if cls not in (object, Model) for one in defined_twice(cls)]
+    twice = [one for cls in type(model).__mro__ if cls not in Model.__mro__ for one in defined_twice(cls)]
     return [*twice, *never_called(type(model)), *mistakes_in(model, functions)]
 
 

@@ -73,7 +73,7 @@ def _loose(model: type[Model]) -> Iterator[tuple[ast.FunctionDef, str]]:
     Only those in the module of the model: a base elsewhere may be there for others. What the file of the module says
     counts, too, for a mutant that lacks a call: that is for properties to notice.
     """
-    bodies = [(cls, *body_of(cls)) for cls in model.__mro__ if cls not in (object, Model)]
+    bodies = [(cls, *body_of(cls)) for cls in model.__mro__ if cls not in Model.__mro__]
     files = {file for _, _, file in bodies} | {getattr(sys.modules.get(model.__module__), "__file__", None) or ""}
     text = "".join(line for file in files for line in linecache.getlines(file))
     for cls, body, file in bodies:

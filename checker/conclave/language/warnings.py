@@ -37,6 +37,11 @@ class ModelWarning:
         return f"{self.position}: {self.words}" if self.position else self.words
 
 
+def begin_warnings(model: object) -> None:
+    """Give a new model its collection of warnings, which its shallow copies share."""
+    vars(model)[_KEPT] = {}
+
+
 def warn(model: object, warning: ModelWarning) -> None:
     """Attach a warning to a bound model; an equal one is attached once."""
     vars(model).setdefault(_KEPT, {})[warning] = None

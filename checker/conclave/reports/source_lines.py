@@ -105,7 +105,7 @@ def _methods_of(classes: Sequence[type]) -> list[MethodSource]:
     """Every method that classes and their bases define, but for ``Model`` and ``Actor``, if its source can be read."""
     found = []
     for base in dict.fromkeys(base for one in classes for base in one.__mro__):
-        if base in (Model, Actor, object):
+        if base in (*Model.__mro__, Actor):
             continue
         for value in vars(base).values():
             if inspect.isfunction(value):

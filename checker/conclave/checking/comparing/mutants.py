@@ -115,7 +115,7 @@ def _done_by_steps(model: type[Model]) -> set[str]:
     """The names of functions that steps call, and neither declarations nor properties, in whatever file they stand."""
     functions: Functions = {}
     declared: list[ast.stmt] = []
-    for module in dict.fromkeys(base.__module__ for base in model.__mro__ if base not in (Model, object)):
+    for module in dict.fromkeys(base.__module__ for base in model.__mro__ if base not in Model.__mro__):
         tree = ast.parse(Path(sys.modules[module].__file__ or "").read_bytes())
         for name, ones in _functions(model, module, tree).items():
             functions.setdefault(name, []).extend(ones)

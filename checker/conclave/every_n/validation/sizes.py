@@ -55,7 +55,7 @@ class _Constants:
                 inner += [value.__globals__.get(one) for one in words if isinstance(one, str)]
             inner = [one for one in inner if isinstance(one, FunctionType)]
         elif isinstance(value, type) and issubclass(value, Model):
-            inner = [one for base in value.__mro__ if base is not Model for one in vars(base).values()]
+            inner = [one for base in value.__mro__ if base not in Model.__mro__ for one in vars(base).values()]
         elif isinstance(value, Domain | dict):
             inner = list((value if isinstance(value, dict) else vars(value)).values())
         elif isinstance(value, tuple | list):

@@ -1,0 +1,168 @@
+"""Binding gives a model's parameters their values, and resolves its declarations to types, rules and initial values."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Any
+
+from conclave.base.errors import ModelMistake, Position, UsageError
+from conclave.language.additions import refuse_idle_parameters
+from conclave.language.bound_rules import Rule, bound_rules, rule_of_time
+from conclave.language.counters import Counting, counting
+from conclave.language.declarations import Declarations, place_of_declaration
+from conclave.language.domains import Domain
+from conclave.language.fault_bounds import bounded
+from conclave.language.initial_values import InitialValues, declared_values, initial_values
+from conclave.language.network import Links, Network
+from conclave.language.params import Setting
+from conclave.language.party import everybody
+from conclave.language.party_crashes import crash_rules, party_variables
+from conclave.language.sizes import SIZES, Overflow
+from conclave.language.source_places import mistake_of
+from conclave.language.spelling import nearest
+from conclave.language.timers import RunningDown, tick, timers_of
+from conclave.language.types import IntType, Type
+from conclave.language.warnings import begin_warnings
+
+MOST_LEAVES = 100_000
+"""The most scalars and queues that a state may consist of."""
+
+_Starts = dict[str, tuple[Any, Position | None]]
+"""For each variable, its declaration or its initial value, and the place to blame if that is wrong."""
+
+
+class BoundModel(Declarations):
+    """What engines read of one configuration of a model. ``bind`` sets all of it."""
+
+    parameters: dict[str, Any]
+    variables: dict[str, Type]
+    networks: dict[str, Links]
+    counting: tuple[Counting, ...]
+    rules: tuple[Rule, ...]
+    party_type: IntType | None
+    """All parties that are no nodes."""
+    initial_values: dict[str, InitialValues]
+    _timers: list[RunningDown]
+    __given__: tuple[str, ...]
+    """The parameters that were given, in their order."""
+    _resolved: dict[int, Any]
+    """The type of each declaration that has been resolved, by its ``id``."""
+
+    def check_parameters(self) -> None:
+        """Override to demand more of the parameters than their own bounds: raise ``UsageError``."""
+
+    def _resolve(self, declaration: Domain[Any], name: str = "a type") -> Any:
+        resolved = self._resolved.get(id(declaration))
+        if resolved is None:
+            try:
+                resolved = declaration.resolve(self.parameters, self)
+            except Exception as problem:
+                raise mistake_of(problem, name, declaration.position) from None
+            self._resolved[id(declaration)] = resolved
+        return resolved
+
+
+def bind(model: BoundModel, given: Mapping[str, Any], sizes: Mapping[str, int]) -> None:
+    """Set the attributes of a new model; raises ``UsageError`` or ``ModelMistake``.
+
+    given: values of parameters.
+    sizes: values of the sizes that the author has left open. They grow until the initial values fit.
+    """
+    # Assignments to a model go to its variables, so its own attributes are written to its dictionary.
+    attributes = vars(model)
+    while True:
+        attributes.clear()
+        begin_warnings(model)
+        _bind_parameters(model, given, sizes)
+        starts = _bind_variables(model)
+        _bind_rules(model)
+        try:
+            model.check_parameters()
+        except Exception as problem:
+            raise mistake_of(problem, "check_parameters", None) from None
+        try:
+            values = {name: _initial_values(model, name, *starts[name]) for name in model.variables}
+            break
+        except Overflow as overflow:
+            sizes = {**sizes, overflow.size.name: 1 << overflow.needed.bit_length()}
+    attributes["initial_values"] = values
+    attributes["rules"] = tuple(bounded(rule, model, values) for rule in model.rules)
+    refuse_idle_parameters(model, [rule.bound for rule in model.rules])
+
+
+def parameter_values(cls: type[Declarations], given: Mapping[str, Any]) -> dict[str, Any]:
+    """The value of every parameter of a class; raises ``UsageError`` for one that does not exist or does not fit."""
+    declared = cls.declared_parameters
+    for name in given:
+        if name not in declared:
+            known = ", ".join(declared) or "none"
+            raise UsageError(
+                f"{cls.__name__} has no parameter {name}{nearest(name, declared)} (its parameters: {known})"
+            )
+    return {name: parameter.accept(given.get(name, parameter.default)) for name, parameter in declared.items()}
+
+
+def _bind_parameters(model: BoundModel, given: Mapping[str, Any], sizes: Mapping[str, int]) -> None:
+    values = parameter_values(type(model), given) | ({SIZES: sizes} if sizes else {})
+    vars(model).update(parameters=values, __given__=tuple(given), __open__={}, _resolved={}, _sent=[])
+    for name, parameter in model.declared_parameters.items():
+        if isinstance(parameter, Setting):
+            values[name] = parameter.for_each(model)
+    vars(model)["party_type"] = everybody(model)
+
+
+def _bind_variables(model: BoundModel) -> _Starts:
+    """Resolve the declared variables, and add those that count the faults of networks and parties."""
+    variables: dict[str, Type] = {}
+    networks: dict[str, Links] = {}
+    starts: _Starts = {}
+    for name, declaration in model.declared_variables.items():
+        variables[name] = model._resolve(declaration, name)
+        if variables[name].width > MOST_LEAVES:
+            problem = f"{name} consists of {variables[name].width} values; at most {MOST_LEAVES} are possible"
+            raise ModelMistake(problem, "use smaller domains", declaration.position)
+        starts[name] = declaration, declaration.position
+        if isinstance(declaration, Network):
+            networks[name] = links = declaration.links(model.parameters, model)
+            for fault, bound in (("losses", links.losses), ("duplicates", links.duplicates)):
+                if bound > 0:
+                    counter = _fault_counter(type(model), name, fault)
+                    variables[counter], starts[counter] = IntType(0, bound), (bound, declaration.position)
+    for name, variable_type, start in party_variables(model):
+        variables[name], starts[name] = variable_type, (start, None)
+    attributes = vars(model)
+    attributes["variables"] = variables
+    attributes["counting"] = counting(model, variables)
+    attributes["networks"] = networks
+    # The author's code may read variables before the initial values are known.
+    attributes["_state"] = {name: variable_type.first for name, variable_type in variables.items()}
+    attributes["_timers"] = timers_of(type(model), model.declared_variables, variables)
+    return starts
+
+
+def _fault_counter(cls: type[Declarations], network: str, fault: str) -> str:
+    """The name of the variable that counts a network's faults; raises ``ModelMistake`` if the model has taken it."""
+    counter = f"{network}_{fault}_left"
+    if counter in cls.declared_variables or hasattr(cls, counter):
+        problem = f"{counter} is what the {fault} of {network} are counted in"
+        raise ModelMistake(problem, "choose another name", place_of_declaration(getattr(cls, counter)))
+    return counter
+
+
+def _bind_rules(model: BoundModel) -> None:
+    rules = (*bound_rules(type(model), model.rule_names, model.networks, model._resolve, model), *crash_rules(model))
+    vars(model)["rules"] = (*rules, rule_of_time(tick, model.rule_names)) if model._timers else rules
+
+
+def _initial_values(model: BoundModel, name: str, start: Any, place: Position | None) -> InitialValues:
+    """The values that a variable may start with; raises ``Overflow`` if they need an open size to be larger."""
+    variable_type = model.variables[name]
+    try:
+        return (declared_values if isinstance(start, Domain) else initial_values)(variable_type, start, model)
+    except Exception as problem:
+        if isinstance(problem, Overflow) and problem.size.is_open:
+            raise
+        mistake = mistake_of(problem, f"the initial value of {name}", place)
+        if isinstance(mistake, ModelMistake) and not mistake.remedy:
+            mistake = ModelMistake(mistake.problem, f"initial= takes values of {variable_type}", mistake.position)
+        raise mistake from None

@@ -1,0 +1,142 @@
+"""What the body of a model's class declares: parameters, types, variables, parties, rules and properties."""
+
+from __future__ import annotations
+
+from functools import cache, partial
+from types import FunctionType
+from typing import Any, ClassVar
+
+from conclave.base.errors import ModelMistake, Position
+from conclave.language import domains
+from conclave.language.additions import withdraw
+from conclave.language.domains import Domain
+from conclave.language.fault_bounds import counters_of
+from conclave.language.marks import INITIAL, INVARIANT, KINDS, LEMMA, MARK, MARKED, TEMPORAL, is_withdrawn, mark_of
+from conclave.language.network import Network
+from conclave.language.params import Parameter
+from conclave.language.party import Parties
+from conclave.language.source_places import mistake_here, position_of
+
+_VARIABLES = (domains.Variable, domains.Map, domains.Set, domains.Bag, domains.Fifo, Network)
+
+_OVERRIDABLE = ("check_parameters", "check_environment", "forget_party", "wake_party", "measure_names", "counted")
+
+
+class Declarations:
+    """The declarations of a model's class and its bases, in their order. They do not depend on parameter values."""
+
+    declared_parameters: ClassVar[dict[str, Parameter]] = {}
+    declared_variables: ClassVar[dict[str, Domain[Any]]] = {}
+    declared_parties: ClassVar[dict[str, Parties]] = {}
+    rule_names: ClassVar[tuple[str, ...]] = ()
+    invariant_names: ClassVar[tuple[str, ...]] = ()
+    initial_names: ClassVar[tuple[str, ...]] = ()
+    temporal_names: ClassVar[tuple[str, ...]] = ()
+    lemma_names: ClassVar[tuple[str, ...]] = ()
+
+
+def read_declarations(cls: type[Declarations], root: type) -> None:
+    """Fill in the ``Declarations`` of a class, or raise ``ModelMistake``.
+
+    root: ``Model``. It and its bases declare nothing, and their names are reserved.
+    """
+    withdraw(cls)
+    parameters: dict[str, Parameter] = {}
+    variables: dict[str, Domain[Any]] = {}
+    parties: dict[str, Parties] = {}
+    marked: dict[str, dict[str, None]] = {kind: {} for kind in KINDS}
+    tables: tuple[dict[str, Any], ...] = (parameters, variables, parties, *marked.values())
+    mark_by_name, reserved = cache(partial(mark_of, cls)), _reserved_names(root)
+    for base in reversed(cls.__mro__):
+        if base in root.__mro__:
+            continue
+        for name, value in vars(base).items():
+            if is_withdrawn(cls, base, name):
+                continue
+            if name in reserved:
+                raise ModelMistake(
+                    f"{base.__name__}.{name}: this name belongs to Model", "choose another", place_of_declaration(value)
+                )
+            if name in ("__init__", "__new__", "__getattr__", "__setattr__", "__getattribute__"):
+                from conclave.language.constructors import in_place_of
+
+                problem = f"{base.__name__}.{name}: a model is set up by its declarations"
+                raise ModelMistake(problem, in_place_of(value, cls), place_of_declaration(value))
+            mark = mark_by_name(name)
+            if name.startswith("__"):
+                if mark is not None:
+                    problem = f"{name}: names with two underscores belong to Python"
+                    raise ModelMistake(problem, "choose another", place_of_declaration(value))
+                continue
+            if isinstance(value, Domain) and name in parameters and f"{name}_left" in variables:
+                raise ModelMistake(
+                    f"{name} is a parameter: how often this fault may happen in a run",
+                    "choose another name for the variable",
+                    value.position,
+                )
+            for table in tables:
+                if name in table and (value is None or table in (parameters, variables, parties)):
+                    del table[name]
+            if isinstance(value, Parameter):
+                parameters[name] = value
+            elif isinstance(value, Parties):
+                value.check_name(name)
+                parties[name] = value
+            elif isinstance(value, Domain):
+                _declare(name, value, variables)
+            elif mark is not None and value is not None:
+                marked[mark[0]][name] = None
+            elif name == "is_alive" and not isinstance(value, FunctionType):
+                raise mistake_here(
+                    "is_alive is no method, but the environment asks it as one",
+                    "write def is_alive(self, i): return self.alive[i]",
+                )
+    cls.declared_parameters = parameters
+    cls.declared_variables = variables | counters_of(cls, tuple(marked[MARK]), parameters)
+    cls.declared_parties = parties
+    names = {kind: tuple(methods) for kind, methods in marked.items()}
+    setattr(cls, MARKED, names)
+    cls.rule_names, cls.invariant_names, cls.initial_names = names[MARK], names[INVARIANT], names[INITIAL]
+    cls.temporal_names, cls.lemma_names = names[TEMPORAL], names[LEMMA]
+
+
+def place_of_declaration(value: Any) -> Position | None:
+    """Where a member of a class was declared, if that is known."""
+    if isinstance(value, Domain | Parameter):
+        return value.position
+    return position_of(value) if hasattr(value, "__code__") else None
+
+
+@cache
+def _reserved_names(root: type) -> frozenset[str]:
+    """The names of ``Model`` that a subclass must not use for anything else."""
+    names = {name for base in root.__mro__ for name in (*vars(base), *getattr(base, "__annotations__", ()))}
+    return frozenset(name for name in names if not name.startswith("__")) - {*_OVERRIDABLE, *vars(Declarations)}
+
+
+def _declare(name: str, value: Domain[Any], variables: dict[str, Domain[Any]]) -> None:
+    """Enter a declaration that stands under ``name`` in the body of a class."""
+    if name == "is_alive":
+        raise ModelMistake(
+            "is_alive is a variable, but the environment asks it as a method",
+            "name the variable alive and write def is_alive(self, i): return self.alive[i]",
+            value.position,
+        )
+    if value.name not in (None, name) and not name[:1].isupper():
+        raise mistake_here(f"{name} is a second name for {value.name}", f"declare it anew: {name} = Var(...)")
+    if name.lstrip("_")[:1].isupper():
+        if isinstance(value, domains.Variable | Network):
+            raise ModelMistake(
+                f"{name} is a variable with the name of a type",
+                f"names of variables start in lower case: {name.lower()} = ...",
+                value.position,
+            )
+        return
+    if not isinstance(value, _VARIABLES):
+        shown = repr(value) if type(value).__repr__ is not object.__repr__ else "it"
+        raise ModelMistake(
+            f"{name} is in lower case, so it should be a variable, but {shown} is only a type",
+            f"write {name} = Var(...) for a variable, or {name.capitalize()} = ... for a type",
+            value.position,
+        )
+    variables[name] = value
