@@ -21,6 +21,7 @@ from conclave.actors.replay import confirm
 from conclave.actors.tables import TABLES
 from conclave.base.deadline import GaveUp, end_alarm, until
 from conclave.base.errors import UsageError
+from conclave.base.numerals import grouped
 from conclave.checking.engine import AUTO, EXPLORER
 from conclave.checking.sizing import with_found_sizes
 from conclave.language.model import Model
@@ -29,7 +30,7 @@ from conclave.language.warnings import warn
 from conclave.native.tables import HashedColumn
 from conclave.runs.progress import Progress
 from conclave.runs.request import Request
-from conclave.runs.verdict import Outcome, Run, Verdict, grouped
+from conclave.runs.verdict import Outcome, Run, Verdict
 
 _NEEDS_MODEL = {
     "every-n": "can be proved for every number of nodes",

@@ -17,6 +17,7 @@ from typing import Any
 import numpy as np
 
 from conclave.base.errors import ModelFault
+from conclave.base.numerals import plural
 from conclave.counterexamples.confirm import applied
 from conclave.language.formula import Formula, Not, Or, StepAtom, atoms_of, is_branching
 from conclave.language.model import State
@@ -46,7 +47,7 @@ def unless_in_vain(runs: RunGraph, claim: Formula, valuation: Valuation, verdict
             continue
         path = suspects.path(state)
         trace = replay(runs.exploration.model, *runs.run(path.initial, path.steps))
-        when = f"after {len(trace)} step{'s' * (len(trace) > 1)}" if len(trace) else "from the start"
+        when = f"after {plural(len(trace), 'step')}" if len(trace) else "from the start"
         reason = (
             f"{when}, no run reaches {_in_words(obligation.goals)} before the horizon, although there is room for "
             f"{' and '.join(suspects.cut_from(state))}; see this run, or widen the bounds if they are too narrow"

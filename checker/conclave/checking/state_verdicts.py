@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Container, Sequence
 
+from conclave.base.numerals import grouped, plural
 from conclave.checking.advice import advice
 from conclave.checking.engine import EXPLORER
 from conclave.checking.reading_notes import reading_notes
@@ -18,7 +19,7 @@ from conclave.runs.interpreter import Interpreter
 from conclave.runs.memory_limit import more_memory
 from conclave.runs.refutation import refuted
 from conclave.runs.replay import ReplayError, replay
-from conclave.runs.verdict import Figures, Judge, Outcome, RuleFigures, Run, Verdict, grouped
+from conclave.runs.verdict import Figures, Judge, Outcome, RuleFigures, Run, Verdict
 from conclave.search.exploration import Exploration
 
 
@@ -104,9 +105,7 @@ def why_stopped(exploration: Exploration) -> str:
     if search.status is Status.MODEL_ERROR:
         return STOPPED_AT_ERROR
     if search.status is Status.DECIDED:
-        return (
-            f"no violation within {search.depth} step{'' if search.depth == 1 else 's'}; add --exhaustive to search on"
-        )
+        return f"no violation within {plural(search.depth, 'step')}; add --exhaustive to search on"
     how_far = (
         f"after {grouped(search.states)} states, complete up to depth {max(search.depth - 1, 0)}, "
         f"with {grouped(search.frontier)} states in the frontier"

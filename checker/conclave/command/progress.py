@@ -9,8 +9,9 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from types import TracebackType
 
+from conclave.base.numerals import grouped
 from conclave.runs.progress import Progress, Watcher
-from conclave.runs.verdict import Run, Verdict, grouped
+from conclave.runs.verdict import Run, Verdict
 
 _QUIET_SECONDS = 1.0
 """A search that ends sooner says nothing: its report is there at once."""

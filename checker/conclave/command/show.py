@@ -6,6 +6,7 @@ from collections.abc import Collection, Sequence
 from dataclasses import replace
 from typing import Any
 
+from conclave.base.numerals import grouped, plural
 from conclave.command.terminal import filled, fits_terminal, paint, terminal_width
 from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR
@@ -13,7 +14,7 @@ from conclave.language.tables import has_tables
 from conclave.language.warnings import EMPTY_MODEL, ModelWarning
 from conclave.runs.choose import state_properties, temporal_properties
 from conclave.runs.trace import Trace
-from conclave.runs.verdict import Cost, Figures, Outcome, Run, Verdict, grouped
+from conclave.runs.verdict import Cost, Figures, Outcome, Run, Verdict
 from conclave.runs.words import printable
 
 PARAGRAPH = "\n\n"
@@ -33,9 +34,7 @@ def show_run(run: Run, everything: bool = False, diagram: bool = False, told: Co
     more = len(violated) - len(shown)
     what = "run" if violated and violated[-1].outcome is Outcome.UNKNOWN else "violation"
     end = [
-        f"{more} more {what}{'' if more == 1 else 's'}: add --all to see {'it' if more == 1 else 'them'}\n"
-        if more
-        else "",
+        f"{plural(more, f'more {what}')}: add --all to see {'it' if more == 1 else 'them'}\n" if more else "",
         "add --all to see the run to each state that is reached\n" if witnesses != reached else "",
         _sizes(run, everything),
         *(filled(note, "note: ") for note in run.remarks),
@@ -155,7 +154,7 @@ def _sizes(run: Run, everything: bool) -> str:
     if figures is not None and everything:
         lines += [filled(starts + figures_in_words(figures)), *filter(None, [_rules(run)])]
     elif figures is not None:
-        ends = f"{grouped(figures.terminal)} terminal state{'' if figures.terminal == 1 else 's'}"
+        ends = plural(figures.terminal, "terminal state")
         lines.append(
             f"{starts}{grouped(figures.transitions)} transitions, depth {figures.depth}, {ends}, {figures.total:.1f} s"
         )
@@ -178,7 +177,7 @@ def length_in_words(trace: Trace) -> str:
     """How long a run is: ``7 steps``, or ``2 steps and a loop of 5``."""
     start = len(trace) if trace.loop_start is None else trace.loop_start
     loop = len(trace) - start
-    words = f"{start} step{'' if start == 1 else 's'}"
+    words = plural(start, "step")
     return f"{words} and a loop of {loop}" if loop and start else f"a loop of {loop}" if loop else words
 
 

@@ -6,7 +6,8 @@ import json
 from collections.abc import Iterator
 from pathlib import Path
 
-from conclave.runs.verdict import Run, grouped
+from conclave.base.numerals import grouped
+from conclave.runs.verdict import Run
 
 OPTION = "--last"
 """Names the file in which one command leaves its findings for the next."""

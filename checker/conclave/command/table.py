@@ -8,13 +8,14 @@ from pathlib import Path
 from textwrap import fill, indent
 from typing import Any
 
+from conclave.base.numerals import grouped, plural
 from conclave.checking.suites.compare import A_REASON, Checked
 from conclave.checking.suites.comparison_files import Compared
 from conclave.checking.suites.suite import Configuration, suite_files
 from conclave.command.show import warning_text
 from conclave.command.terminal import paint
 from conclave.language.warnings import ModelWarning, distinct
-from conclave.runs.verdict import Outcome, Run, grouped
+from conclave.runs.verdict import Outcome, Run
 
 _SIGNS = {"less": "<", "equal": "=", "more": ">", "unknown": "?"}
 
@@ -63,14 +64,14 @@ class Table:
         before = sum(one.is_as_before for one in found)
         known = f" ({before} as before)" if before else ""
         print(
-            f"\n{len(found)} configuration{'' if len(found) == 1 else 's'}{known}, "
+            f"\n{plural(len(found), 'configuration')}{known}, "
             f"{len(verdicts)} verdicts ({refuted} refutations), {grouped(states)} states, {seconds:.1f} s"
         )
         if left_out:
             print(f"large configurations skipped: {left_out}; add --large to check them")
         warnings = distinct(warning for one in found for warning in one.warnings)
         if warnings:
-            print(paint(f"{len(warnings)} warning{'s' * (len(warnings) > 1)}", Outcome.UNKNOWN))
+            print(paint(plural(len(warnings), "warning"), Outcome.UNKNOWN))
             for warning in warnings:
                 if warning not in self._warned:  # --watch leaves out the rows that have not changed
                     print(warning_text(warning))

@@ -11,6 +11,7 @@ from typing import Any
 
 from conclave.base.deadline import Deadline, until
 from conclave.base.errors import ConclaveError, UsageError
+from conclave.base.numerals import grouped
 from conclave.compiler.compile import compile_model
 from conclave.compiler.system import MOST_INITIAL, count_initial
 from conclave.language.ever_sent import SaidType
@@ -18,7 +19,6 @@ from conclave.language.model import Model, Rule
 from conclave.language.network import Order
 from conclave.language.properties import Property
 from conclave.language.types import FifoLeaf
-from conclave.runs.verdict import grouped
 
 MOST_STEPS = 250_000
 """Rules with values for their parameters that are compiled."""

@@ -6,6 +6,7 @@ from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 
 from conclave.base.errors import ModelMistake, Position
+from conclave.base.numerals import plural
 from conclave.frontend.core import Function
 from conclave.language.model import nearest
 
@@ -35,7 +36,7 @@ def bind(
     extra = arguments[function.positional :]
     if (extra and function.rest is None) or any(name not in found and name not in function.optional for name in names):
         count = len(arguments) + len(named)
-        problem = f"a call with {count} argument{'s' if count != 1 else ''} of {shown}, which takes {len(names)}"
+        problem = f"a call with {plural(count, 'argument')} of {shown}, which takes {len(names)}"
         raise ModelMistake(problem + (" (self is one of them)" if names[:1] == ("self",) else ""), remedy, position)
     found |= {name: default(name) for name in names if name not in found}
     return found if function.rest is None else found | {function.rest: collect(extra)}

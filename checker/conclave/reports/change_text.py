@@ -7,6 +7,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from textwrap import indent
 
+from conclave.base.numerals import plural
 from conclave.checking.comparing.change import VersionChange
 from conclave.checking.comparing.changed_models import NotCompared
 from conclave.reports.outputs.summary import fenced
@@ -85,4 +86,4 @@ def _words(verdict: Verdict | None) -> str:
     steps = len(verdict.trace)
     if verdict.trace.loop_start is not None:
         return f"{verdict.outcome.value} by a run that goes on forever"
-    return f"{verdict.outcome.value} in " + (f"{steps} step{'s' * (steps > 1)}" if steps else "an initial state")
+    return f"{verdict.outcome.value} in " + (plural(steps, "step") if steps else "an initial state")

@@ -10,7 +10,6 @@ from conclave.language.warnings import ModelWarning
 from conclave.reports.markup import NOTHING, Markup, element, join
 from conclave.reports.private_paths import without_absolute_paths
 from conclave.reports.resources import resource
-from conclave.runs.verdict import grouped
 from conclave.runs.words import place_words
 
 _STYLES = ("colors.css", "dark.css", "marks.css", "sequence/sequence.css", "page.css")
@@ -82,8 +81,3 @@ def slug(text: str) -> str:
     """The text as part of an address: small letters, digits and dashes."""
     made = "".join(c if c.isascii() and c.isalnum() else "-" for c in text.lower())
     return "-".join(part for part in made.split("-") if part)[:60] or "x"
-
-
-def plural(number: int, one: str) -> str:
-    """``1 step``, ``2 steps``."""
-    return f"{grouped(number)} {one if number == 1 else one + 's'}"

@@ -8,17 +8,18 @@ from collections.abc import Sequence
 from itertools import groupby
 
 from conclave.base.errors import Position
+from conclave.base.numerals import grouped, plural
 from conclave.reports.chances_section import chances_section
 from conclave.reports.evidence import chip, evidence_section, mark
 from conclave.reports.markup import NOTHING, Markup, element, join
-from conclave.reports.page import page, paragraph, plural, slug, warning_boxes
+from conclave.reports.page import page, paragraph, slug, warning_boxes
 from conclave.reports.quantity_words import cost_words, extremes
 from conclave.reports.resources import resource
 from conclave.reports.sequence.svg import sequence_svg
 from conclave.reports.standalone.in_report import Explorer, explorer_of, scripts_of
 from conclave.runs.coverage import UnreachedLines
 from conclave.runs.environment import absent_faults
-from conclave.runs.verdict import Figures, Outcome, RuleFigures, Run, Verdict, grouped
+from conclave.runs.verdict import Figures, Outcome, RuleFigures, Run, Verdict
 from conclave.runs.words import doc_words, place_words
 
 

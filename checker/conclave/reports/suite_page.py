@@ -5,9 +5,10 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any
 
+from conclave.base.numerals import plural
 from conclave.reports.evidence import evidence_body, evidence_section, mark
 from conclave.reports.markup import Markup, element, join, packed
-from conclave.reports.page import page, paragraph, plural, warning_boxes
+from conclave.reports.page import page, paragraph, warning_boxes
 from conclave.reports.run_page import evidence_ids, report_script, run_figures
 from conclave.reports.standalone.in_report import Explorer, explorer_of, scripts_of
 from conclave.reports.suite_rows import SuiteRow, by_model, properties_of, warnings_in, words_of

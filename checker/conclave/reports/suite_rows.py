@@ -6,9 +6,10 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 
 from conclave.base.errors import Position
+from conclave.base.numerals import grouped
 from conclave.language.source_places import place_of_class
 from conclave.language.warnings import ModelWarning, distinct
-from conclave.runs.verdict import Outcome, Run, Verdict, grouped
+from conclave.runs.verdict import Outcome, Run, Verdict
 
 
 @dataclass(frozen=True)

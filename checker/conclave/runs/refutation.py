@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from conclave.base.errors import ModelFault
+from conclave.base.numerals import plural
 from conclave.language.model import State
 from conclave.language.properties import Property, Scope, is_asked_beside
 from conclave.runs.interpreter import Interpreter
@@ -56,7 +57,7 @@ def _confirm_scope(interpreter: Interpreter, one: Property, state: State) -> Non
 def why_refuted(one: Property, trace: Trace, is_shortest: bool) -> str:
     """How the last state of a run that refutes a property looks, in the property's words if it has any."""
     fewest = f" (a shortest {'witness' if one.is_witness else 'counterexample'})" if is_shortest else ""
-    when = f"After {len(trace)} step{'' if len(trace) == 1 else 's'}{fewest}" if len(trace) else "Initially"
+    when = f"After {plural(len(trace), 'step')}{fewest}" if len(trace) else "Initially"
     if one.told_by is None:
         return f"{when}, the property is {'true' if one.is_witness else 'false'}."
     real = with_real_numbers(trace)

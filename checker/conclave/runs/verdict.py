@@ -11,6 +11,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any, NoReturn
 
 from conclave.base.errors import ModelFault, Position, UsageError
+from conclave.base.numerals import plural
 from conclave.language.model import Model
 from conclave.language.parameter_words import titled
 from conclave.language.properties import Property, TemporalProperty
@@ -306,13 +307,8 @@ class Run:
     def __repr__(self) -> str:
         count = Counter(verdict.outcome for verdict in self.verdicts)
         words = ", ".join(f"{number} {outcome.value}" for outcome, number in count.items())
-        warned = f", {len(self.warnings)} warning{'s' * (len(self.warnings) > 1)}" if self.warnings else ""
+        warned = f", {plural(len(self.warnings), 'warning')}" if self.warnings else ""
         return f"<{self.title}: {words}{warned}>"
 
     def _repr_html_(self) -> str | None:
         return picture(self)
-
-
-def grouped(number: int) -> str:
-    """A number with its thousands set apart by thin gaps, for people: 1 204 331."""
-    return f"{number:,}".replace(",", " ")

@@ -14,7 +14,8 @@ from collections.abc import Callable
 from dataclasses import replace
 
 from conclave.base.deadline import GaveUp, Interrupted
-from conclave.runs.verdict import Outcome, grouped
+from conclave.base.numerals import grouped
+from conclave.runs.verdict import Outcome
 from conclave.smt import sat
 from conclave.smt.effort import Effort
 from conclave.smt.goal import Goal

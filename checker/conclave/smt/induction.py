@@ -13,6 +13,7 @@ from itertools import combinations
 
 import z3
 
+from conclave.base.numerals import plural
 from conclave.compiler.system import Predicate
 from conclave.language.properties import Scope
 from conclave.runs.verdict import Outcome
@@ -83,7 +84,7 @@ class Induction:
             if self._is_followed_by_bad():
                 return None
         k, count = self._k, len(self._lemmas)
-        helped = f" and {count} lemma{'s' * (count > 1)} of the model" if count else ""
+        helped = f" and {plural(count, 'lemma')} of the model" if count else ""
         reason = "every step preserves the property" if k == 1 else f"any {k} good states are followed by a good one"
         found = SymbolicResult(Outcome.HOLDS, reason, k - 1, invariant=tuple(self._lemmas) if k == 1 else None)
         return found.by(f"k-induction with k={k}{helped}")

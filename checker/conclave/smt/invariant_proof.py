@@ -18,7 +18,8 @@ import z3
 from numpy.typing import NDArray
 
 from conclave.base.deadline import keep_going
-from conclave.runs.verdict import Outcome, grouped
+from conclave.base.numerals import grouped
+from conclave.runs.verdict import Outcome
 from conclave.smt.batch import Batches, Rows
 from conclave.smt.encoding import Encoding
 from conclave.smt.goal import Goal

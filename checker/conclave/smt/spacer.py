@@ -12,6 +12,7 @@ from typing import Any
 import z3
 
 from conclave.base.deadline import keep_going
+from conclave.base.numerals import plural
 from conclave.runs.verdict import Outcome
 from conclave.smt.goal import Goal
 from conclave.smt.limits import NO_LIMIT, Limits
@@ -56,7 +57,7 @@ class Spacer:
         parts = [] if z3.is_true(invariant) else invariant.children() if z3.is_and(invariant) else [invariant]
         if first_unmet(obligations(goal, invariant_of(goal, parts), encoding.vector("'")), self._limits) is not None:
             return None
-        learned = f" and {len(parts)} learned clause{'s' * (len(parts) > 1)}" if parts else ""
+        learned = f" and {plural(len(parts), 'learned clause')}" if parts else ""
         reason = f"every step preserves the property{learned}"
         return SymbolicResult(Outcome.HOLDS, reason, invariant=tuple(parts)).by("PDR (Z3's Spacer)")
 

@@ -15,6 +15,7 @@ from typing import TYPE_CHECKING, Any
 
 from conclave.base.deadline import GaveUp, keep_going, until
 from conclave.base.errors import UsageError
+from conclave.base.numerals import grouped, plural
 from conclave.checking.engine import Engine
 from conclave.checking.state_verdicts import left_out_of
 from conclave.checking.unknown_verdicts import not_compiled
@@ -35,7 +36,7 @@ from conclave.runs.refutation import refuted
 from conclave.runs.replay import ReplayError, replay
 from conclave.runs.request import Option, Request
 from conclave.runs.trace import Trace
-from conclave.runs.verdict import Judge, Outcome, Run, Verdict, grouped
+from conclave.runs.verdict import Judge, Outcome, Run, Verdict
 from conclave.search.memory.kernels_check import check_state
 
 if TYPE_CHECKING:
@@ -241,7 +242,7 @@ class Simulation:
         self.left_out = left_out_of(self.properties, native.system)
         self.runs = self.longest = 0
         steps, seed = request.option(STEPS), request.option(SEED)
-        self._kind = f"random run{{}} of up to {_counted(steps, 'step')}"
+        self._kind = f"random run{{}} of up to {plural(steps, 'step')}"
         scope = scope_in_words(request.model).replace("all interleavings", self._kind.format("s"), 1)
         self._judge = Judge(SimulateEngine.name, f"{scope}, seed {seed}", finds_shortest=False)
         self._random, self._walker = Random(seed), Walker(native, self.properties, steps, self._pause)
@@ -269,7 +270,7 @@ class Simulation:
         rules = self.request.model.rules
         taken = self._walker.taken[: len(rules)]  # the others lead beyond the horizon
         seconds = f"{self.request.deadline.elapsed:.2f} s in all"
-        yield f"{_counted(self.runs, 'random run')}, {_counted(sum(taken), 'step')}, {seconds}"
+        yield f"{plural(self.runs, 'random run')}, {plural(sum(taken), 'step')}, {seconds}"
         if any(taken):
             counts = [f"{rule.name} {grouped(count)}" for rule, count in zip(rules, taken, strict=False) if count]
             yield f"steps by rule: {', '.join(counts)}"
@@ -363,10 +364,6 @@ class Simulation:
                 violated=tuple(one.name for one in self.found if not one.is_witness),
             )
         )
-
-
-def _counted(number: int, what: str) -> str:
-    return f"{grouped(number)} {what}{'' if number == 1 else 's'}"
 
 
 def _initial_state(model: Model, random: Random) -> State:

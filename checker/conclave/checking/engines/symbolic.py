@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING, Any, ClassVar
 
 from conclave.base.deadline import GaveUp, until
 from conclave.base.errors import UsageError
+from conclave.base.numerals import grouped
 from conclave.checking.engine import EXPLORER, Engine
 from conclave.checking.state_verdicts import left_out_of
 from conclave.checking.unknown_verdicts import not_compiled
@@ -21,7 +22,7 @@ from conclave.language.parameter_words import shown_parameters
 from conclave.language.properties import NO_MODEL_ERROR, Property, TemporalProperty
 from conclave.runs.environment import scope_in_words
 from conclave.runs.request import Option, Request
-from conclave.runs.verdict import Judge, Outcome, Run, Verdict, grouped
+from conclave.runs.verdict import Judge, Outcome, Run, Verdict
 from conclave.smt.effort import BOUNDED, INDUCTION, REACHABILITY, Effort
 
 if TYPE_CHECKING:

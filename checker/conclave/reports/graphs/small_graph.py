@@ -7,6 +7,7 @@ from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass
 
 from conclave.base.errors import UsageError
+from conclave.base.numerals import plural
 from conclave.language.model import Model, State
 from conclave.language.rules import RuleKind
 from conclave.language.steps import Step
@@ -162,7 +163,7 @@ def fold(graph: SmallGraph, key: Callable[[int, GraphNode], str] | None = None) 
     for name in numbers:
         members = [node for k, node in enumerate(graph.nodes) if keys[k] == name]
         count = sum(node.count for node in members)
-        words = f"{name or 'all states'}\n{count} {'state' if count == 1 else 'states'}"
+        words = f"{name or 'all states'}\n{plural(count, 'state')}"
         nodes.append(
             GraphNode(
                 words,

@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 import textwrap
 
+from conclave.base.numerals import plural
 from conclave.language.parameter_words import shown_parameters, title_of
 from conclave.reports.sequence.text import diagram_text
 from conclave.runs.words import initial_lines
@@ -20,7 +21,7 @@ def failure_text(pair: Pair, difference: Difference, name: str, is_class: bool) 
     """All of it. name: what the model is called, or its class."""
     trace, title = difference.trace, title_of(name, pair.model)
     count = len(trace)
-    place = f"after {count} {'step' if count == 1 else 'steps'}" if count else "before any step"
+    place = f"after {plural(count, 'step')}" if count else "before any step"
     told = [f"the system is not as {title}, {place}:", textwrap.indent(difference.what, "  ")]
     told += ["", diagram_text(trace, WIDTH) if count else _beginning(difference), ""]
     if not difference.is_endless and along(pair, difference.start, difference.path) is None:

@@ -13,6 +13,7 @@ from itertools import islice, product
 from typing import Any
 
 from conclave.base.errors import ModelMistake, UsageError
+from conclave.base.numerals import plural
 from conclave.language.counters import ENDLESS, moved
 from conclave.language.links import takes_notice
 from conclave.language.model import Model, State
@@ -301,7 +302,7 @@ def doubts(logs: Logs, stuck: Sequence[Stuck], is_complete: bool) -> Iterator[st
         named = "; ".join(f"{one.file}:{one.number}: {_shown(one)}" for one in logs.unread[:MOST_NAMED])
         more = f"; and {len(logs.unread) - MOST_NAMED} more" if len(logs.unread) > MOST_NAMED else ""
         yield (
-            f"{_count(len(logs.unread), 'line')} cannot be read: {named}{more}. "
+            f"{plural(len(logs.unread), 'line')} cannot be read: {named}{more}. "
             "Correct what was changed or cut off there, or remove the line"
         )
     if logs.missing:
@@ -320,7 +321,3 @@ def doubts(logs: Logs, stuck: Sequence[Stuck], is_complete: bool) -> Iterator[st
 def _shown(line: Line) -> str:
     text = " ".join(line.text.split())
     return text if len(text) <= LONGEST else f"{text[: LONGEST // 2]} … {text[-LONGEST // 2 :]}"
-
-
-def _count(number: int, noun: str) -> str:
-    return f"{number} {noun}{'' if number == 1 else 's'}"
