@@ -133,9 +133,9 @@ class M(Model):
 _NUMBERS = count()
 
 
-def load(body: str) -> dict[str, Any]:
-    """What a file defines whose rule has this body."""
-    source = HEADER.replace("{body}", textwrap.indent(textwrap.dedent(body).strip("\n"), " " * 8))
+def load(body: str, definitions: str = "") -> dict[str, Any]:
+    """What a file defines whose rule has this body, and that ends with some more definitions."""
+    source = HEADER.replace("{body}", textwrap.indent(textwrap.dedent(body).strip("\n"), " " * 8)) + definitions
     file = f"<beside Python {next(_NUMBERS)}>"
     linecache.cache[file] = (len(source), None, source.splitlines(keepends=True), file)
     scope: dict[str, Any] = {"__name__": __name__}
@@ -194,13 +194,13 @@ class Comparison:
     warnings: tuple[Any, ...]
 
 
-def compare(body: str, states: int, seed: int = 0, is_plain: bool = True) -> Comparison:
+def compare(body: str, states: int, seed: int = 0, is_plain: bool = True, definitions: str = "") -> Comparison:
     """Assert that all three readings agree in some states; raises ``ModelMistake`` if the rule is refused.
 
     CPython may differ where there is a warning, and goes on where a variable has no room for a value. is_plain: False
     leaves CPython out, for a rule that may depend on parts of the state being values, which can be hashed.
     """
-    scope, chance = load(body), random.Random(seed)
+    scope, chance = load(body, definitions), random.Random(seed)
     model = scope["M"]()
     system = compile_model(model, [])
     interpreter, evaluation, steps = Interpreter(model), Evaluation(system), 0

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Callable
 from typing import Any
 
@@ -11,6 +12,7 @@ from conclave.compiler.conversion import count_of
 from conclave.compiler.evaluator import Evaluator
 from conclave.compiler.iteration import listed
 from conclave.compiler.local_names import bind
+from conclave.compiler.special_methods import ARITHMETIC, classes_of, own_method, unsupported
 from conclave.compiler.symbolic_values import (
     Alias,
     Box,
@@ -119,6 +121,7 @@ def _unpacked(run: Evaluator, target: core.Unpack, value: Any) -> list[Any]:
         and value.there is None
         and star is None
         and len(value.items) == count
+        and (value.cls is None or own_method(run, value, ["__iter__"]) is None)
         and value.is_ordered
     ):
         return list(value.items)  # as most are
@@ -148,12 +151,14 @@ def update(run: Evaluator, node: core.Update, frame: Frame) -> None:
     target, context = node.target, run.context
     if isinstance(target, core.Local):
         old = run.evaluate(target, frame)
+        _demand_no_own_update(run, node, old)
         bind(run, target.name, _combined(run, node, old, run.keep(node.value, frame)), frame)
         return
     read, write = _located(run, target, frame)
     with context.commuting(_KINDS.get(node.operator)):
         thing = read()
         old = run.held(thing, target)
+    _demand_no_own_update(run, node, old)
     if isinstance(thing, Place) and thing.optional:
         value = run.quiet(node.value, "what is assigned", frame)
     else:
@@ -173,6 +178,13 @@ def update(run: Evaluator, node: core.Update, frame: Frame) -> None:
             run.write(run.changeable(old, target), new, target)
         elif new is not old or not isinstance(old, Box):
             write(new, isinstance(old, Alias))
+
+
+def _demand_no_own_update(run: Evaluator, node: core.Update, old: Any) -> None:
+    name = f"__i{ARITHMETIC[node.operator]}__"
+    for cls in classes_of(run, old):
+        if hasattr(cls, name):
+            raise unsupported(run, f"{cls.__name__}.{name}", node)
 
 
 _KINDS = {"+": "+", "-": "-", "|": "|", "&": "&"}
@@ -219,6 +231,8 @@ def _in_place(run: Evaluator, node: core.Update, old: Box | Alias, value: Any, i
         if isinstance(old, Alias):
             run.aliases.wake(old)
         consumers.fill(run, old, value, lambda elements: lists.extend(run, old, node, elements), node)
+    elif is_dict(content) and symbol == "|" and content.cls is not Counter:
+        consumers.fill(run, old, value, lambda pairs: run.apply(Method("update", old), [pairs], {}, node), node)
     elif isinstance(old, Alias) and run.aliases.is_live(old) is not terms.true:
         if run.aliases.is_live(old) is not terms.false:
             raise run.refuse(f"{name} is a copy on some paths only", "use the methods of sets, such as update", node)

@@ -10,10 +10,10 @@ from types import FunctionType
 from typing import Any
 
 from conclave.compiler import parts
-from conclave.compiler.conversion import member_number
 from conclave.compiler.evaluator import Evaluator
 from conclave.compiler.methods import method_of, methods_of
 from conclave.compiler.records import no_field
+from conclave.compiler.special_methods import ordinary
 from conclave.compiler.symbolic_values import (
     Alias,
     Box,
@@ -21,6 +21,7 @@ from conclave.compiler.symbolic_values import (
     Display,
     Method,
     NetworkReference,
+    Opaque,
     Place,
     SelfReference,
     Static,
@@ -33,9 +34,10 @@ from conclave.compiler.symbolic_values import (
 )
 from conclave.compiler.tabulation import tabulated
 from conclave.frontend.core import Node
+from conclave.frontend.source import is_foreign
 from conclave.language import types
 from conclave.language.counters import counters_in
-from conclave.language.data_types import ClassType, field_names
+from conclave.language.data_types import ClassType, field_names, own_attributes
 from conclave.language.domains import Domain
 from conclave.language.model import Model, nearest
 from conclave.language.params import Parameter
@@ -54,6 +56,8 @@ def attribute(run: Evaluator, base: Any, name: str, node: Node) -> Any:
         return _of_self(run, base, name, node)
     if kind is NetworkReference:
         return Method(name, base)
+    if kind is Opaque:
+        return _of_opaque(run, base, name, node)
     if kind is Static and not isinstance(base.value, str | None):
         return _of_static(run, base, name, node)
     if kind in (Place, Alias, Value) and is_instance_type(base.type):
@@ -70,7 +74,7 @@ def attribute(run: Evaluator, base: Any, name: str, node: Node) -> Any:
         return run.rvalue(base, node).items[field_names(cls).index(name)]
     if is_of(content, types.EnumType):
         return _of_member(run, run.rvalue(base, node), name, node)
-    if cls is not None and name not in methods_of(content):
+    if cls is not None and (name not in methods_of(content) or name in own_attributes(cls)):
         found = inspect.getattr_static(cls, name, _ABSENT)
         if found is _ABSENT:
             raise no_field(run, cls.__name__, name, field_names(cls), node)
@@ -92,13 +96,29 @@ def _of_member(run: Evaluator, member: Value, name: str, node: Node) -> Any:
     of = member.type
     assert isinstance(of, types.EnumType)
     if name == "value" and all(type(one.value) is int for one in of.members):
-        return integer(member_number(run.terms, member))
+        return integer(run.terms.pick(member.leaf, [run.terms.int(one.value) for one in of.members]))
     found = inspect.getattr_static(of.of, name, None)
     if isinstance(found, FunctionType | property):
         return _computed(run, _of_class(run, found, name, member, of.of, node), node)
     if all(hasattr(one, name) and not callable(getattr(one, name)) for one in of.members):
         return tabulated(run, attrgetter(name), [member], node)
     return method_of(run, member, name, node)
+
+
+def _of_opaque(run: Evaluator, constant: Opaque, name: str, node: Node) -> Any:
+    """The author's methods are inlined, those of the built-in base are the compiler's, and Python computes the rest."""
+    value, cls = constant.value, type(constant.value)
+    member = inspect.getattr_static(value, name, None)
+    function = member.fget if isinstance(member, property) else getattr(member, "__func__", member)
+    if "__getattribute__" not in own_attributes(cls) and name not in getattr(value, "__dict__", ()):
+        if isinstance(function, FunctionType) and not is_foreign(function, type(run.model)):
+            return _computed(run, _of_class(run, member, name, constant, cls, node), node)
+        if name not in own_attributes(cls) and name in methods_of(constant.base):
+            return attribute(run, ordinary(run, constant, (), node), name, node)
+    if not hasattr(value, name):
+        raise run.fails(f"{describe(constant)} has no {name}", "use one of its attributes", node)
+    part = getattr(value, name)
+    return Method(name, constant) if getattr(part, "__self__", None) is value else run.static(part, node)
 
 
 def _of_static(run: Evaluator, base: Static, name: str, node: Node) -> Any:

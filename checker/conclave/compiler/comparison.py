@@ -4,24 +4,30 @@ from __future__ import annotations
 
 import math
 import operator
+from collections import Counter, OrderedDict
+from enum import EnumMeta
 from typing import Any
 
 from conclave.compiler.conversion import Conversion, count_of, elements_of, has_bit, is_int_enum, places_of, set_type
 from conclave.compiler.counters import compared, is_counter
 from conclave.compiler.evaluator import Evaluator
 from conclave.compiler.expr import Expr
-from conclave.compiler.hashing import AS_KEY, demand_hashable, sought
+from conclave.compiler.hashing import AS_KEY, demand_hashable, demand_one_hash, sought
 from conclave.compiler.sequences import dense
+from conclave.compiler.special_methods import ORDER, classes_of, dispatch, ordinary
 from conclave.compiler.symbolic_values import (
+    NOTHING,
     Alias,
     Cases,
     Display,
     MadeSet,
+    Opaque,
     Static,
     Value,
     describe,
     field_of,
     from_plain,
+    integer,
     is_dict,
     is_none,
     is_of,
@@ -30,6 +36,7 @@ from conclave.compiler.symbolic_values import (
     is_set_display,
     opened,
     place_in_type,
+    truth,
     unwrap,
 )
 from conclave.compiler.tabulation import is_fraction, possible_values, tabulated
@@ -45,9 +52,15 @@ def compare(run: Evaluator, relation: str, a: Any, b: Any, node: Node) -> Expr:
     """The truth of a comparison other than ``in``."""
     if relation == "is":
         return _identical(run, a, b, node)
-    if relation == "==":
-        return equal(run, a, b, node)
-    return less(run, *((b, a) if relation[0] == ">" else (a, b)), len(relation) == 1, node)
+    if not (is_of(a, types.IntType) and is_of(b, types.IntType)):
+        result = dispatch(run, relation, [a, b], node, lambda x, y: truth(compare(run, relation, x, y, node)))
+        if result is not None:
+            if result is not NOTHING and not is_of(result, types.BoolType):
+                raise run.refuse(f"{node.text} gives {describe(result)}", "return a truth value from the method", node)
+            return run.truth(result, node)
+    if relation in ("==", "!="):
+        return equal(run, a, b, node) if relation == "==" else run.terms.not_(equal(run, a, b, node))
+    return _less(run, *((b, a) if relation[0] == ">" else (a, b)), len(relation) == 1, node)
 
 
 def entries_of(run: Evaluator, value: Any) -> Entries:
@@ -95,6 +108,12 @@ def is_string(value: Any) -> bool:
 
 def less(run: Evaluator, a: Any, b: Any, strict: bool, node: Node) -> Expr:
     """Whether ``a`` is less than ``b`` (or equal, unless ``strict``); sets are ordered by inclusion."""
+    if type(a) is Cases or type(b) is Cases:
+        return run.holds_of(a, lambda x: run.holds_of(b, lambda y: less(run, x, y, strict, node), node), node)
+    return _less(run, ordinary(run, a, ORDER, node), ordinary(run, b, ORDER, node), strict, node)
+
+
+def _less(run: Evaluator, a: Any, b: Any, strict: bool, node: Node) -> Expr:
     terms = run.terms
     a, b = run.whole(run.rvalue(a, node), node), run.whole(run.rvalue(b, node), node)
     if not (is_of(a, types.IntType) and is_of(b, types.IntType)):
@@ -112,7 +131,7 @@ def _less_other(run: Evaluator, a: Any, b: Any, strict: bool, node: Node) -> Exp
     """The same for all but whole numbers; None for those."""
     terms = run.terms
     if isinstance(a, Cases) or isinstance(b, Cases):
-        return run.holds_of(a, lambda x: run.holds_of(b, lambda y: less(run, x, y, strict, node), node), node)
+        return run.holds_of(a, lambda x: run.holds_of(b, lambda y: _less(run, x, y, strict, node), node), node)
     if is_set(a) and is_set(b):
         return included(run, a, b, strict, node)
     if is_fraction(a) != is_fraction(b):
@@ -213,6 +232,14 @@ def equal(run: Evaluator, a: Any, b: Any, node: Node) -> Expr:
                 same = equal(run, inner, other, node)
                 return terms.or_(terms.and_(present, also, same), terms.and_(terms.not_(present), terms.not_(also)))
             return terms.and_(present, equal(run, inner, y, node))
+    if type(a) is type(b) is Opaque and type(a.value) is type(b.value):
+        return terms.bool(a.value is b.value or bool(a.value == b.value))  # as a list compares its elements
+    if not (type(a) is type(b) is Value and a.type == b.type):  # the members of one enum are distinct
+        a, b = (run.rvalue(ordinary(run, operand, ["__eq__"], node), node) for operand in (a, b))
+    if type(a) is Opaque or type(b) is Opaque:
+        return run.truth(tabulated(run, operator.eq, [a, b], node), node)
+    if isinstance(b, Value) and not isinstance(a, Value):
+        a, b = b, a
     if is_set(a) and is_set(b):
         masks = as_masks(run, a, b, node)
         if masks is None:
@@ -248,7 +275,9 @@ def _equal_display(run: Evaluator, a: Any, b: Display, node: Node) -> Expr:
     a = opened(terms, a) if is_of(a, ClassType) else a
     if isinstance(a, Display) and (a.kind != b.kind or (a.kind == "record" and a.cls is not b.cls)):
         return terms.false
-    if is_dict(a):
+    if is_dict(a) and a.cls is b.cls is Counter:
+        a, b = _without_zeros(run, a, node), _without_zeros(run, b, node)
+    if is_dict(a) and not (a.cls is b.cls is OrderedDict):
         same = [terms.eq(count_of(terms, a.entries(terms)), count_of(terms, b.entries(terms)))]
         same += [
             terms.or_(terms.not_(there), among(run, pair, b.entries(terms), node)) for pair, there in a.entries(terms)
@@ -260,6 +289,15 @@ def _equal_display(run: Evaluator, a: Any, b: Display, node: Node) -> Expr:
         other, fits = run.fits(b, a.type, node)
         return terms.false if other is None else terms.and_(fits, _equal_values(run, a, other, node))
     raise _differ(run, a, b, node)
+
+
+def _without_zeros(run: Evaluator, counter: Display, node: Node) -> Display:
+    """Between counters, a count of 0 is the same as a missing key."""
+    terms, zero = run.terms, integer(run.terms.int(0))
+    entries = counter.entries(terms)
+    return counter.holding(
+        [(pair, terms.and_(there, terms.not_(equal(run, pair.items[1], zero, node)))) for pair, there in entries]
+    )
 
 
 def _equal_sequences(run: Evaluator, a: Any, b: Any, node: Node) -> Expr:
@@ -326,6 +364,9 @@ def hits(run: Evaluator, element: Any, entries: Entries, node: Node) -> list[Exp
 def contains(run: Evaluator, container: Any, element: Any, node: Node) -> Expr:
     """Whether ``element`` is in a collection, domain or range."""
     terms = run.terms
+    result = dispatch(run, "in", [container, element], node, lambda a, b: truth(contains(run, a, b, node)))
+    if result is not None:
+        return run.truth(result, node)
     container = run.rvalue(run.present(container, "in None", node), node)
     if isinstance(container, Cases):
         return run.holds_of(container, lambda one: contains(run, one, element, node), node)
@@ -334,6 +375,10 @@ def contains(run: Evaluator, container: Any, element: Any, node: Node) -> Expr:
     inside = container.value if isinstance(container, Static) else None
     if (members := run.enum_of(container)) is not None:
         inside = types.EnumType(members)
+        if type(members) is not EnumMeta or not is_of(element, types.EnumType) or element.type != inside:
+            return run.truth(tabulated(run, lambda value: value in members, [element], node), node)
+    if not isinstance(container, Display) and not _holds_enum_of(run, container if inside is None else inside, element):
+        ordinary(run, element, ["__eq__"], node)
     if is_of(container, types.MapType):
         return key_in(run, container.type.domain, element, node)[1]
     if isinstance(inside, types.Type) and inside.is_scalar:
@@ -342,8 +387,10 @@ def contains(run: Evaluator, container: Any, element: Any, node: Node) -> Expr:
         return among(run, element, [(from_plain(terms, k), terms.true) for k in inside], node)
     if is_of(container, MadeSet) or is_set_display(container):
         demand_hashable(run, sought(run, element, node), "in a set", node)
+        demand_one_hash(run, [element, *(item for item, _ in entries_of(run, container))], node)
     if is_dict(container):
         demand_hashable(run, element, AS_KEY, node)
+        demand_one_hash(run, [element, *(pair.items[0] for pair in container.items)], node)
         return among(run, element, [(pair.items[0], there) for pair, there in container.entries(terms)], node)
     if is_of(container, types.SetType):
         return _in_set(run, container, element, node)
@@ -354,6 +401,14 @@ def contains(run: Evaluator, container: Any, element: Any, node: Node) -> Expr:
             entries = entries_of(run, container)
         return among(run, element, entries, node)
     raise run.refuse(f"in {describe(container)}", "use in with a collection, a range or a domain", node)
+
+
+def _holds_enum_of(run: Evaluator, container: Any, element: Any) -> bool:
+    """Whether a declared collection or a domain has elements or keys of the same enum as ``element``."""
+    declared = getattr(container, "type", container)
+    while isinstance(declared, types.Type) and not isinstance(declared, types.EnumType):
+        declared = getattr(declared, "domain", getattr(declared, "of", None))
+    return isinstance(declared, types.EnumType) and set(classes_of(run, element)) == {declared.of}
 
 
 def key_in(run: Evaluator, domain: types.Type, key: Any, node: Node) -> tuple[Value | None, Expr]:

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Sequence
-from enum import Enum
 from functools import reduce
 from itertools import accumulate, zip_longest
 from typing import Any
@@ -17,6 +16,7 @@ from conclave.compiler.symbolic_values import (
     Cases,
     Display,
     MadeSet,
+    Opaque,
     Static,
     Value,
     cases_of,
@@ -36,7 +36,7 @@ from conclave.compiler.symbolic_values import (
 )
 from conclave.language import types
 from conclave.language.counters import counters_in
-from conclave.language.data_types import ClassType, LiteralType, UnionType, WideSetType
+from conclave.language.data_types import ClassType, LiteralType, UnionType, WideSetType, own_attributes
 from conclave.language.types import Type
 
 Check = Callable[[Expr, str], None]
@@ -218,6 +218,10 @@ def convert(terms: Terms, value: Any, of: Type, check: Check | None = None) -> V
             raise Conversion(problem)
         check(holds, problem)
 
+    if isinstance(value, Opaque) and not own_attributes(type(value.value)) & {"__iter__", "__len__", "__getitem__"}:
+        value = value.base or value
+    elif isinstance(value, Opaque) and isinstance(value.value, int | str):
+        value = value.base
     if isinstance(value, Cases):
         return _convert_cases(terms, value, of, check, demand)
     if isinstance(of, types.OptionalType):
@@ -275,9 +279,8 @@ def is_int_enum(of: Type) -> bool:
 
 
 def member_number(terms: Terms, value: Value) -> Expr:
-    """The number that is the value of a member of an enum."""
-    members: Iterable[Enum] = value.type.values()
-    return terms.pick(value.leaf, [terms.int(member.value) for member in members])
+    """The number that a member of an ``IntEnum`` is. With its own ``__new__``, ``.value`` may be something else."""
+    return terms.pick(value.leaf, [terms.int(int.__int__(member)) for member in value.type.values()])
 
 
 def elements_of(terms: Terms, value: Value) -> list[tuple[Any, Expr]]:
@@ -334,7 +337,7 @@ def has_bit(terms: Terms, mask: Expr, bit: Expr) -> Expr:
 
 def single(terms: Terms, of: Type, plain: Any) -> Any:
     """A constant; a number has the bounds of its own value."""
-    return from_plain(terms, plain) if isinstance(of, types.IntType) else constant(terms, of, plain)
+    return from_plain(terms, plain) if isinstance(of, types.IntType | types.EnumType) else constant(terms, of, plain)
 
 
 def _where(terms: Terms, condition: Expr, check: Check | None) -> Check | None:

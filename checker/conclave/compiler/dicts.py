@@ -12,11 +12,12 @@ from conclave.compiler.comparison import equal, hits, key_in
 from conclave.compiler.conversion import SORT_IT, Conversion, convert, single
 from conclave.compiler.evaluator import Evaluator
 from conclave.compiler.expr import Expr
-from conclave.compiler.hashing import AS_KEY, demand_hashable
+from conclave.compiler.hashing import AS_KEY, demand_hashable, demand_one_hash
 from conclave.compiler.iteration import GoingOn, Visit, demand_no_map, listed, visit
 from conclave.compiler.lists import part_asked
 from conclave.compiler.sequences import sliced
 from conclave.compiler.sorting import in_order
+from conclave.compiler.special_methods import SEQUENCE, ordinary
 from conclave.compiler.symbolic_values import (
     DICT,
     NONE,
@@ -24,6 +25,7 @@ from conclave.compiler.symbolic_values import (
     Box,
     Cases,
     Display,
+    Opaque,
     Place,
     Static,
     Stream,
@@ -31,6 +33,7 @@ from conclave.compiler.symbolic_values import (
     describe,
     integer,
     is_dict,
+    is_none,
     is_of,
     is_sequence,
     scalar_index,
@@ -41,6 +44,7 @@ from conclave.language import types
 
 def _hits(run: Evaluator, table: Display, key: Any, node: Node) -> list[Expr]:
     demand_hashable(run, key, AS_KEY, node)
+    demand_one_hash(run, [key, *(pair.items[0] for pair in table.items)], node)
     return hits(run, key, [(pair.items[0], there) for pair, there in table.entries(run.terms)], node)
 
 
@@ -97,15 +101,21 @@ def is_mapping(value: Any) -> bool:
     return is_dict(value) or is_of(value, types.MapType)
 
 
+def _as_dict(run: Evaluator, source: Any, node: Node) -> Any:
+    is_constant = type(source) is Opaque and hasattr(source.value, "keys")
+    return ordinary(run, source, [*SEQUENCE, "keys", "items"], node) if is_constant else source
+
+
 def of_pairs(run: Evaluator, source: Any, node: Node, table: Display = DICT) -> Display:
     """A dict with the entries of another, of a map, or of a collection of pairs added."""
     if type(run.peek(source)) is Cases:
         merged = run.each_object(source, lambda case: of_pairs(run, case, node, table), node)
         return table if merged is NOTHING else merged
+    source = _as_dict(run, source, node)
     pairs = listed(run, _items(run, source, node) if is_mapping(run.peek(source)) else source, node)
     keys = []
     for pair, there in pairs.entries(run.terms):
-        both = run.rvalue(pair, node)
+        both = run.rvalue(ordinary(run, pair, ["__iter__"], node), node)
         if not isinstance(both, Display) or not is_sequence(both) or len(both.items) != 2 or both.there:
             raise run.refuse(f"a dict of {describe(both)}", "give it pairs: (key, value)", node)
         table = with_entry(run, table, *both.items, there, node)
@@ -117,7 +127,7 @@ def of_pairs(run: Evaluator, source: Any, node: Node, table: Display = DICT) -> 
 
 def demand_mapping(run: Evaluator, source: Any, node: Node) -> Any:
     """Fail where Python does with ``**source``."""
-    content = run.peek(source)
+    content = run.peek(_as_dict(run, source, node))
     if not is_dict(content) and not is_of(content, (types.MapType, types.OptionalType)):
         raise run.fails(f"** before {describe(content)}", "make a dict of it: dict(...)", node)
     return NONE
@@ -126,7 +136,7 @@ def demand_mapping(run: Evaluator, source: Any, node: Node) -> Any:
 def counted(run: Evaluator, collection: Any, node: Builtin) -> Display:
     """``Counter(collection)``."""
     terms, table = run.terms, replace(DICT, cls=Counter)
-    if is_dict(run.peek(collection)):
+    if is_dict(run.peek(_as_dict(run, collection, node))):
         return of_pairs(run, collection, node, table)
     demand_no_map(run, collection, node.arguments[0])
     elements = listed(run, collection, node)
@@ -254,7 +264,10 @@ def _clear(run: Evaluator, receiver: Any, node: Node) -> Any:
 def _most_common(run: Evaluator, receiver: Any, node: Node, count: Any = None, /) -> Any:
     pairs = listed(run, _items(run, receiver, node), node)
     ranked = in_order(run, pairs, lambda pair: pair.items[1], run.terms.true, node)
-    return run.box(ranked if count is None else sliced(run, ranked, (None, run.number(count, node), 1), node))
+    if count is None or is_none(count):
+        return run.box(ranked)
+    most, zero = run.number(count, node), run.terms.int(0)
+    return run.box(sliced(run, ranked, (None, run.terms.ite(run.terms.lt(most, zero), zero, most), 1), node))
 
 
 OF_MAPS: dict[str, Callable[..., Any]] = {

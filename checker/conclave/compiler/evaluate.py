@@ -99,6 +99,8 @@ def _binary(run: Evaluator, node: core.Binary, frame: Frame) -> Any:
 
 def _compare(run: Evaluator, node: core.Compare, frame: Frame) -> Value:
     left, right = run.keep(node.left, frame), run.keep(node.right, frame)
+    if node.is_negated:
+        return truth(run.terms.not_(comparison.compare(run, "!=", left, right, node)))
     if node.relation != "in":
         return truth(comparison.compare(run, node.relation, left, right, node))
     if is_iterator(right):

@@ -38,6 +38,7 @@ from conclave.compiler.symbolic_values import (
     Display,
     Frame,
     Method,
+    Opaque,
     Place,
     Static,
     Stream,
@@ -108,6 +109,10 @@ class Evaluator(ABC):
     @abstractmethod
     def call(self, function: Any, arguments: Sequence[Any], named: dict[str, Any], position: Position | None) -> Any:
         """What a Python function or a ``Closure`` returns. ``position``: of the call."""
+
+    @abstractmethod
+    def own_truth(self, thing: Any, node: Node) -> Any:
+        """The truth value of something whose class defines it; None for all others."""
 
     # Messages.
 
@@ -207,7 +212,7 @@ class Evaluator(ABC):
         may_change = isinstance(value, (list, set, dict)) or (
             is_record_class(type(value)) and not is_frozen(type(value))
         )
-        return Box(found, self.terms.true, node.text) if may_change else found
+        return Box(found, self.terms.true, node.text) if may_change and type(found) is not Opaque else found
 
     def box(self, content: Any) -> Box:
         """A new object that may change."""
@@ -309,6 +314,7 @@ class Evaluator(ABC):
         return Value(of, (leaf,))
 
     def _as_number(self, value: Any, of: types.Type, node: Node) -> Value:
+        value = value.base or value if isinstance(value, Opaque) else value
         if not isinstance(value, Value) or isinstance(value.type, types.BoolType):
             raise self.fails(f"{describe(value)} is no value of {of}", self.how_to_make(of), node)
         return integer(self.number(value, node))
@@ -385,6 +391,8 @@ class Evaluator(ABC):
         if type(value) is Cases:
             found = self.each(value, lambda one: integer(self.number(one, node)), node)
             return self.terms.int(0) if found is NOTHING else found.leaves[0]
+        if isinstance(value, Opaque) and isinstance(value.value, int):
+            value = value.base
         remedy = "compute with numbers only"
         if isinstance(value, Value):
             of = value.type.of if isinstance(value.type, types.OptionalType) else value.type
@@ -408,10 +416,13 @@ class Evaluator(ABC):
         if isinstance(of, types.OptionalType) and isinstance(of.of, types.RecordType):
             thing = self.aliases.shown(thing, node)  # no change in place makes a record None
         terms, value = self.terms, self.rvalue(thing, node)
-        if isinstance(value, Value):
-            return self._truth_of_value(value, node)
         if isinstance(value, Cases):
             return self.holds_of(value, lambda one: self.truth(one, node), node)
+        value = self.own_truth(value, node) or value
+        if isinstance(value, Value):
+            return self._truth_of_value(value, node)
+        if value is NOTHING:  # the method always raises an exception
+            return terms.false
         if isinstance(value, Display):
             return (
                 terms.true if value.kind == "record" else terms.lt(terms.int(0), count_of(terms, value.entries(terms)))

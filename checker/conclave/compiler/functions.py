@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from contextlib import suppress
 from dataclasses import replace
+from functools import partial
 from typing import Any
 
 from conclave.compiler import dicts, iterators, records
@@ -17,6 +18,7 @@ from conclave.compiler.formatting import formatted
 from conclave.compiler.iteration import listed, visit
 from conclave.compiler.queues import size_of
 from conclave.compiler.sequences import demand_order
+from conclave.compiler.special_methods import SEQUENCE, classes_of, dispatch, ordinary
 from conclave.compiler.symbolic_values import (
     DICT,
     NONE,
@@ -62,6 +64,8 @@ def _demand_rule(run: Evaluator, node: Builtin) -> None:
 
 def _len(run: Evaluator, node: Builtin, thing: Any) -> Any:
     terms = run.terms
+    if (result := dispatch(run, "len", [thing], node, partial(_len, run, node))) is not None:
+        return result
     if isinstance(thing, Static) and (isinstance(thing.value, types.Type | range) or run.enum_of(thing)):
         return from_plain(terms, len(thing.value))
     if is_of(thing, types.MapType):
@@ -88,6 +92,8 @@ def _len(run: Evaluator, node: Builtin, thing: Any) -> Any:
 
 
 def _abs(run: Evaluator, node: Builtin, value: Any) -> Any:
+    if (result := dispatch(run, "abs", [value], node, partial(_abs, run, node))) is not None:
+        return result
     if is_fraction(value):
         return tabulated(run, abs, [value], node)
     terms, number = run.terms, run.number(value, node)
@@ -96,6 +102,8 @@ def _abs(run: Evaluator, node: Builtin, value: Any) -> Any:
 
 
 def _int(run: Evaluator, node: Builtin, value: Any) -> Any:
+    if (result := dispatch(run, "int", [value], node, partial(_int, run, node))) is not None:
+        return result
     is_other = is_fraction(value) or is_string(value)
     return tabulated(run, int, [value], node) if is_other else integer(run.number(value, node))
 
@@ -105,6 +113,8 @@ def _is_sequence(run: Evaluator, node: Builtin, thing: Any) -> Any:
         if is_of(value, types.OptionalType):
             inner, present = unwrap(run.terms, value)
             return run.terms.and_(present, asked(inner))
+        if any(issubclass(cls, Sequence) and not issubclass(cls, str) for cls in classes_of(run, value)):
+            value = run.peek(ordinary(run, value, SEQUENCE, node))
         return run.terms.bool(is_sequence(value))
 
     return truth(run.holds_of(run.rvalue(thing, node), asked, node))
@@ -156,7 +166,9 @@ BUILTINS: dict[str, Callable[..., Any]] = iterators.BUILTINS | {
     "copy": _copy,
     "deepcopy": _copy,
     "replace": _replace,
-    "counter": lambda run, node, collection: run.box(dicts.counted(run, collection, node)),
+    "counter": lambda run, node, collection: run.each_object(
+        collection, lambda case: run.box(dicts.counted(run, case, node)), node
+    ),
     "defaultdict": lambda run, node, factory: run.box(replace(DICT, missing=factory)),
     "text": lambda run, node, values, template: (
         formatted(run, template.value.format, values.items, node) if template.value else Text()

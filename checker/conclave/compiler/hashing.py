@@ -2,21 +2,28 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
+from enum import Enum
 from typing import Any
 
 from conclave.compiler.evaluator import Evaluator
+from conclave.compiler.special_methods import classes_of, own_method, unsupported
 from conclave.compiler.symbolic_values import (
     NONE,
     Box,
     Cases,
     Display,
     MadeSet,
+    Opaque,
     Stream,
+    cases_of,
     describe,
+    is_none,
     is_of,
     is_set_display,
 )
 from conclave.frontend.core import Node
+from conclave.language.data_types import BUILT_IN, is_frozen, is_record_class, own_attributes
 
 AS_KEY = "as a key of a dict"
 _REMEDY = "write a tuple or a frozenset; a dataclass needs frozen=True"
@@ -38,10 +45,38 @@ def demand_hashable(run: Evaluator, thing: Any, role: str, node: Node) -> Any:
         raise run.refuse(f"{describe(content)} {role}", _REMEDY, node)
     if _is_unhashable(content, is_object):
         raise run.fails(f"{describe(content)} {role}", _REMEDY, node)
+    if run.only_looks and _is_unhashable(content, is_object=True):  # the argument may have been a mutable object
+        raise run.refuse(f"{describe(content)} {role}", _REMEDY, node)
+    for cls in classes_of(run, content):
+        _demand_hash_by_value(run, cls, type(content) is Opaque, role, node)
     if type(content) is Display and content.kind != "set":
         for item in content.items:
             demand_hashable(run, item, role, node)
     return NONE
+
+
+def _demand_hash_by_value(run: Evaluator, cls: Any, is_constant: bool, role: str, node: Node) -> None:
+    """A function of the fields is as good as the generated hash; one of the identity is not."""
+    if cls.__hash__ is None and (is_constant or issubclass(cls, Enum) or is_frozen(cls)):
+        raise run.fails(f"a {cls.__name__} {role}", _REMEDY if is_constant else "define __hash__", node)
+    if is_constant and "__eq__" in own_attributes(cls):
+        raise unsupported(run, f"{cls.__name__}.__eq__", node)
+    if is_record_class(cls) and not is_constant and "__hash__" in own_attributes(cls):
+        names = getattr(getattr(cls.__hash__, "__code__", None), "co_names", ())
+        inherits = "__hash__" in names and not issubclass(cls, tuple)
+        if cls.__hash__ is object.__hash__ or inherits or "id" in names or "object" in names:
+            raise unsupported(run, f"{cls.__name__}.__hash__", node)
+
+
+def demand_one_hash(run: Evaluator, keys: Sequence[Any], node: Node) -> None:
+    """Refuse keys of different classes if one has its own hash: they may be equal, and yet be different keys."""
+    cases = [case for key in keys for case, _ in cases_of(run.terms, key) if not is_none(case)]
+    for key in cases:
+        method = own_method(run, key, ["__hash__"])
+        if method is not None and any(issubclass(cls, BUILT_IN) for cls in classes_of(run, key)):
+            if len({tuple(classes_of(run, case)) for case in cases}) > 1:
+                raise unsupported(run, method, node)
+            return
 
 
 def _is_unhashable(content: Any, is_object: bool) -> bool:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, MappingView, Set
 from contextlib import contextmanager, nullcontext
 from functools import lru_cache, partial
 from typing import Any
@@ -15,6 +15,7 @@ from conclave.compiler.expr import Expr, Kind
 from conclave.compiler.footprints import unrecorded
 from conclave.compiler.packing import packed_elements, unpack
 from conclave.compiler.rebuild import rebuilt_for_each
+from conclave.compiler.special_methods import dispatch, ordinary
 from conclave.compiler.symbolic_values import (
     BOXES,
     LIST,
@@ -26,6 +27,7 @@ from conclave.compiler.symbolic_values import (
     Display,
     Frame,
     MadeSet,
+    Opaque,
     Place,
     Static,
     Stream,
@@ -179,6 +181,8 @@ def is_ordered(run: Evaluator, collection: Any, node: Node) -> bool:
         return all(is_ordered(run, one, node) for one, _ in content.cases)
     if isinstance(content, (Stream, Display)):
         return content.is_ordered
+    if isinstance(content, Opaque):
+        return not isinstance(content.value, Set) or isinstance(content.value, MappingView) or len(content.value) < 2
     return not is_of(content, MadeSet) or listed(run, content, node).is_ordered
 
 
@@ -192,6 +196,10 @@ def listed(run: Evaluator, collection: Any, node: Node) -> Display:
     if isinstance(collection, Static) and collection.value is not None:
         return _of_static(run, collection, node)
     collection = run.present(collection, "a loop over None", node)
+    if type(collection) is Opaque and isinstance(collection.value, set | frozenset):
+        collection = ordinary(run, collection, ["__iter__"], node)  # set(...) ignores that method
+    if (result := dispatch(run, "iter", [collection], node, partial(listed, run, node=node))) is not None:
+        return LIST if result is NOTHING else result.holding(result.entries(terms), is_ordered(run, collection, node))
     if is_of(collection, types.MapType):
         return _of_static(run, Static(collection.type.domain), node)
     value = run.rvalue(collection, node)

@@ -26,6 +26,7 @@ from conclave.compiler.iteration import (
     visit,
 )
 from conclave.compiler.sequences import at_rank, demand_order, dense
+from conclave.compiler.special_methods import SEQUENCE, ordinary
 from conclave.compiler.symbolic_values import (
     BOXES,
     LIST,
@@ -197,6 +198,7 @@ def _rows(run: Evaluator, rows: Iterable[Sequence[tuple[Any, Expr]]]) -> Entries
 
 
 def _reversed(run: Evaluator, node: Builtin, collection: Any) -> Stream:
+    collection = ordinary(run, collection, [*SEQUENCE, "__reversed__"], node)
     value = run.whole(run.rvalue(collection, node), node)
     if is_set(value) or is_iterator(collection):
         raise run.refuse(

@@ -13,7 +13,8 @@ from conclave.compiler.comparison import is_string
 from conclave.compiler.evaluator import Evaluator
 from conclave.compiler.formatting import formatted
 from conclave.compiler.iteration import listed
-from conclave.compiler.symbolic_values import Display, Method, Static, Stream, Text, describe, is_of
+from conclave.compiler.special_methods import computed
+from conclave.compiler.symbolic_values import Display, Method, Opaque, Static, Stream, Text, describe, is_of
 from conclave.compiler.tabulation import is_listable, tabulated
 from conclave.frontend.core import Node
 from conclave.language import types
@@ -77,6 +78,22 @@ _OF_KINDS: dict[str, Mapping[str, Callable[..., Any]]] = {
 _OF_STRINGS = {name: _computed(name) for name in dir(str) if not name.startswith("_")}
 
 
+def _reading(name: str) -> Callable[..., Any]:
+    """A method of an ``Opaque`` that does not change it."""
+
+    def method(run: Evaluator, receiver: Opaque, node: Node, /, *arguments: Any) -> Any:
+        result = computed(run, lambda value, *row: getattr(value, name)(*row), [receiver, *arguments], node)
+        return records.copied(run, result, node) if name == "copy" else result
+
+    return method
+
+
+_OF_CONSTANTS = {
+    name: _reading(name)
+    for name in ["get", "keys", "values", "items", "count", "index", "copy", "most_common", "total"]
+}
+
+
 def methods_of(value: Any) -> Mapping[str, Callable[..., Any]]:
     """By name, the methods of a value."""
     if isinstance(value, Display):
@@ -85,6 +102,8 @@ def methods_of(value: Any) -> Mapping[str, Callable[..., Any]]:
         return (
             {**lists.OF_TUPLES, "_replace": _replace} if value.cls and value.kind == "tuple" else _OF_KINDS[value.kind]
         )
+    if isinstance(value, Opaque):
+        return _OF_CONSTANTS
     if is_string(value):
         return _OF_STRINGS
     return next((methods for kind, methods in _OF_TYPES.items() if is_of(value, kind)), {})

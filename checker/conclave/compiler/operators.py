@@ -3,7 +3,10 @@
 from __future__ import annotations
 
 import operator
+from collections import Counter, defaultdict
 from collections.abc import Callable
+from dataclasses import replace
+from functools import partial
 from types import UnionType
 from typing import Any
 
@@ -14,9 +17,12 @@ from conclave.compiler.expr import TooLarge
 from conclave.compiler.formatting import with_percent
 from conclave.compiler.iteration import demand_few, listed
 from conclave.compiler.methods import demand_string
+from conclave.compiler.records import copied
+from conclave.compiler.special_methods import dispatch, ordinary
 from conclave.compiler.symbolic_values import (
     Cases,
     Display,
+    Opaque,
     Static,
     Text,
     Value,
@@ -42,13 +48,14 @@ _PYTHON: dict[str, Callable[[Any, Any], Any]] = {
     "**": operator.pow,
 }
 
-
 _UNARY: dict[str, Callable[[Any], Any]] = {"-": operator.neg, "+": operator.pos, "~": operator.invert}
 
 
 def unary(run: Evaluator, symbol: str, value: Any, node: Node) -> Any:
     """``-value``, ``+value`` or ``~value``."""
     terms = run.terms
+    if (result := dispatch(run, f"unary {symbol}", [value], node, partial(unary, run, symbol, node=node))) is not None:
+        return result
     if is_fraction(value):
         return tabulated(run, _UNARY[symbol], [value], node)
     if symbol == "~" and is_of(value, types.BoolType | types.SetType):
@@ -62,6 +69,13 @@ def binary(run: Evaluator, symbol: str, left: Any, right: Any, node: Node) -> An
     a, b = run.whole(run.rvalue(left, node), node), run.whole(run.rvalue(right, node), node)
     if is_of(a, types.IntType) and is_of(b, types.IntType):  # as most are
         return _of_numbers(run, symbol, a, b, node)
+    if symbol in ("//", "%") and node.text.startswith("divmod("):  # it is lowered to two operators, but calls neither
+        ordinary(run, a, ["__divmod__", "__floordiv__", "__mod__"], node)
+        ordinary(run, b, ["__rdivmod__", "__rfloordiv__", "__rmod__"], node)
+    if symbol == "|" and any(type(one) is Opaque and type(one.value) is defaultdict for one in (a, b)):
+        return binary(run, symbol, copied(run, a, node), copied(run, b, node), node)
+    if (result := dispatch(run, symbol, [left, right], node, partial(binary, run, symbol, node=node))) is not None:
+        return result
     if symbol == "%" and isinstance(a, Static) and is_string(a):
         return with_percent(run, a, right, node)
     if isinstance(a, Text) or isinstance(b, Text) or (symbol == "%" and is_string(a)):
@@ -81,7 +95,9 @@ def binary(run: Evaluator, symbol: str, left: Any, right: Any, node: Node) -> An
         raise run.refuse(f"{describe(a)} {symbol} {describe(b)}", "make both sets: set(...), or {element}", node)
     if is_sequence(a) or is_sequence(b):
         return _of_sequences(run, symbol, a, b, node)
-    if symbol == "|" and is_dict(a) and is_dict(b) and a.cls is None:
+    if symbol == "|" and is_dict(a) and is_dict(b) and a.cls is not Counter:
+        if a.cls is a.missing is None and b.cls is not Counter:  # the subclass on the right makes the result
+            a = replace(a, cls=b.cls, missing=b.missing)
         return run.box(dicts.of_pairs(run, b, node, a))
     if (
         symbol == "|"

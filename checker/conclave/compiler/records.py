@@ -3,21 +3,24 @@
 from __future__ import annotations
 
 import inspect
+from collections import defaultdict
 from dataclasses import replace
-from enum import Enum
+from enum import Enum, EnumMeta
 from types import UnionType
-from typing import Any
+from typing import Any, get_args
 
 from conclave.compiler import dicts
 from conclave.compiler.evaluator import Evaluator
 from conclave.compiler.expr import Expr
 from conclave.compiler.iteration import listed
+from conclave.compiler.special_methods import classes_of, ordinary, unsupported
 from conclave.compiler.symbolic_values import (
     Alias,
     Box,
     Cases,
     Display,
     MadeSet,
+    Opaque,
     Place,
     Static,
     Value,
@@ -33,8 +36,21 @@ from conclave.compiler.tabulation import tabulated
 from conclave.frontend.core import Node
 from conclave.language import types
 from conclave.language.counters import counters_in
-from conclave.language.data_types import ClassType, LiteralType, beyond_fields, field_defaults, field_names, is_frozen
+from conclave.language.data_types import (
+    ClassType,
+    LiteralType,
+    beyond_fields,
+    field_defaults,
+    field_names,
+    is_frozen,
+    is_record_class,
+    own_attributes,
+)
 from conclave.language.model import nearest
+
+_COPYING = [
+    f"__{name}__" for name in ["copy", "deepcopy", "reduce", "reduce_ex", "getstate", "setstate", "getnewargs", "new"]
+]
 
 
 def no_field(run: Evaluator, what: str, name: str, names: tuple[str, ...], node: Node) -> Exception:
@@ -62,6 +78,14 @@ def make_instance(run: Evaluator, cls: type, plain: Any, named: dict[str, Any], 
     """An instance of a dataclass or of a named tuple."""
     if (more := beyond_fields(cls)) is not None:
         raise run.refuse(f"{cls.__name__} has {more}, so it is more than its fields", f"remove {more}", node)
+    if "__new__" in own_attributes(cls):
+        count = len(plain)
+        return tabulated(
+            run,
+            lambda *row: cls(*row[:count], **dict(zip(named, row[count:], strict=True))),
+            [*plain, *named.values()],
+            node,
+        )
     try:
         given = inspect.signature(cls).bind(*plain, **named).arguments
     except TypeError as problem:
@@ -69,10 +93,18 @@ def make_instance(run: Evaluator, cls: type, plain: Any, named: dict[str, Any], 
             f"{cls.__name__}(...): {problem}", f"its fields are {', '.join(field_names(cls))}", node
         ) from None
     for name, default in field_defaults(cls).items():
-        value = from_plain(run.terms, default)
-        given.setdefault(name, run.box(value) if isinstance(default, list | set | dict) else value)
+        if name not in given:  # all named tuples share their defaults
+            given[name] = run.static(default, node) if issubclass(cls, tuple) else new_object(run, default)
     made = instance(cls, tuple(given[name] for name in field_names(cls)))
     return made if is_frozen(cls) else run.box(made)
+
+
+def new_object(run: Evaluator, plain: Any) -> Any:
+    """A Python object that nothing else refers to, so that a rule may change it."""
+    value = from_plain(run.terms, plain)
+    if type(plain) is defaultdict:
+        value = replace(value.base, missing=plain.default_factory and Static(plain.default_factory))
+    return run.box(value) if isinstance(plain, list | set | dict) and type(value) is not Opaque else value
 
 
 def replaced(run: Evaluator, record: Any, fields: dict[str, Any], node: Node) -> Any:
@@ -82,7 +114,11 @@ def replaced(run: Evaluator, record: Any, fields: dict[str, Any], node: Node) ->
         raise run.refuse(
             f"{node.text} on {describe(old)}", "change a copy: new = old.copy(), then new.field = ...", node
         )
-    return make_instance(run, old.cls, [], dict(zip(field_names(old.cls), old.items, strict=True)) | fields, node)
+    named = dict(zip(field_names(old.cls), old.items, strict=True)) | fields
+    if old.kind == "tuple" and len(named) == len(old.items):  # _replace does not call __new__
+        ordinary(run, old, ["__iter__", "_make"], node)
+        return instance(old.cls, tuple(named.values()))
+    return make_instance(run, old.cls, [], named, node)
 
 
 def member_of_value(run: Evaluator, members: type[Enum], plain: Any, named: dict[str, Any], node: Node) -> Any:
@@ -93,7 +129,9 @@ def member_of_value(run: Evaluator, members: type[Enum], plain: Any, named: dict
     value = run.rvalue(plain[0], node)
     if isinstance(value, Value) and value.type == of:
         return value
-    if not all(type(member.value) is int for member in of.members):
+    by_number = {member.value: member for member in of.members if type(member.value) is int}
+    has_own_lookup = "_missing_" in own_attributes(members) or type(members) is not EnumMeta
+    if has_own_lookup or len(by_number) < of.size or by_number != members._value2member_map_:
         return tabulated(run, members, [value], node)
     number = run.number(value, node)
     hits = [terms.eq(number, terms.int(member.value)) for member in of.members]
@@ -106,6 +144,11 @@ def member_of_value(run: Evaluator, members: type[Enum], plain: Any, named: dict
 
 def copied(run: Evaluator, thing: Any, node: Node, is_deep: bool = False) -> Any:
     """A copy that changes by itself: a dict of a map, and a list of a queue."""
+    if type(thing) is Opaque and type(thing.value) is defaultdict:
+        ordinary(run, thing, (), node)
+        return new_object(run, thing.value)
+    is_record = any(map(is_record_class, classes_of(run, thing)))
+    ordinary(run, thing, _COPYING if is_record else _COPYING[:2], node)
     if is_of(thing, types.OptionalType) and not thing.type.is_scalar:
         inner, present = unwrap(run.terms, run.rvalue(thing, node))
         return run.choose(present, copied(run, inner, node, is_deep), Static(None))
@@ -134,8 +177,10 @@ def class_of(run: Evaluator, thing: Any, node: Node) -> Any:
         return run.choose(present, class_of(run, inner, node), Static(type(None)))
     if isinstance(value, Cases):
         return run.each(value, lambda one: class_of(run, one, node), node)
-    if isinstance(value, Static):
+    if isinstance(value, Static | Opaque):
         return Static(type(value.value))
+    if isinstance(value, Display) and value.missing is not None:
+        return Static(defaultdict)
     if isinstance(value, Display) and value.kind != "set":
         return Static(value.cls or {"tuple": tuple, "list": list, "dict": dict}[value.kind])
     of = getattr(value, "type", None)
@@ -153,4 +198,7 @@ def is_instance(run: Evaluator, thing: Any, classes: Any, node: Node) -> Expr:
     if not all(isinstance(one, Static) and isinstance(one.value, type | UnionType) for one in named):
         raise run.refuse(f"isinstance with {describe(classes)}, which is no class", "name a dataclass or an enum", node)
     wanted = tuple(one.value for one in named)
+    for cls in (cls for one in wanted for cls in get_args(one) or [one]):
+        if getattr(type(cls).__instancecheck__, "__module__", "abc") not in ("abc", "typing"):
+            raise unsupported(run, f"{type(cls).__name__}.__instancecheck__", node)
     return run.holds_of(class_of(run, thing, node), lambda cls: run.terms.bool(issubclass(cls.value, wanted)), node)

@@ -13,6 +13,7 @@ from conclave.compiler.iteration import demand_no_map, listed, scanned, visit
 from conclave.compiler.operators import binary
 from conclave.compiler.sequences import demand_order
 from conclave.compiler.sorting import extreme, in_order
+from conclave.compiler.special_methods import own_method
 from conclave.compiler.symbolic_values import (
     NOTHING,
     Display,
@@ -23,6 +24,7 @@ from conclave.compiler.symbolic_values import (
     integer,
     is_iterator,
     is_of,
+    is_opaque,
     truth,
 )
 from conclave.compiler.tabulation import is_fraction
@@ -66,8 +68,13 @@ def _sum(run: Evaluator, node: Reduce, over: Any, key: None, start: Any, reverse
         raise run.refuse("a sum of strings", 'write "".join(...)', node)
     total = [integer(terms.int(0)) if start is None else start]
 
+    commutes = True
+
     def add(value: Any, present: Expr) -> None:
-        if is_of(total[0], types.IntType) and not is_fraction(value):
+        nonlocal commutes
+        commutes &= own_method(run, value, ["__add__", "__radd__"]) is None
+        is_special = is_opaque(value) or own_method(run, value, ["__radd__"])
+        if is_of(total[0], types.IntType) and not is_fraction(value) and not is_special:
             number = run.where(present, lambda: run.number(value, node.over))
             if number is not NOTHING:
                 total[0] = integer(terms.add(total[0].leaf, terms.ite(present, number, terms.int(0))))
@@ -76,7 +83,7 @@ def _sum(run: Evaluator, node: Reduce, over: Any, key: None, start: Any, reverse
             total[0] = run.choose(present, more, total[0])
 
     is_ordered = visit(run, over, node.over, add)
-    demand_order(run, is_ordered or isinstance(total[0], Value), node)
+    demand_order(run, is_ordered or (commutes and isinstance(total[0], Value)), node)
     return total[0]
 
 

@@ -14,7 +14,7 @@ from conclave.compiler.comparison import Entries, as_masks, contains, entries_of
 from conclave.compiler.conversion import Conversion, made_set, places_of, with_element
 from conclave.compiler.evaluator import Evaluator
 from conclave.compiler.expr import Expr, Kind, Terms
-from conclave.compiler.hashing import demand_hashable, sought
+from conclave.compiler.hashing import demand_hashable, demand_one_hash, sought
 from conclave.compiler.iteration import listed
 from conclave.compiler.sequences import element
 from conclave.compiler.symbolic_values import (
@@ -43,6 +43,7 @@ def is_typed(value: Any) -> bool:
 def _members(run: Evaluator, entries: Entries, node: Node) -> Entries:
     for item, _ in entries:
         demand_hashable(run, item, "in a set", node)
+    demand_one_hash(run, [item for item, _ in entries], node)
     return [(run.frozen(item, node), there) for item, there in entries]
 
 

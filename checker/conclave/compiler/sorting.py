@@ -2,18 +2,21 @@
 
 from __future__ import annotations
 
+from contextlib import suppress
 from functools import partial
-from itertools import combinations
+from itertools import combinations, product
 from typing import Any
 
 from conclave.base.deadline import keep_going
-from conclave.compiler.comparison import equal, less
+from conclave.compiler.comparison import compare, equal, less
 from conclave.compiler.evaluator import Evaluator
 from conclave.compiler.expr import Expr
 from conclave.compiler.iteration import visit
 from conclave.compiler.sequences import arranged, demand_order
-from conclave.compiler.symbolic_values import LIST, NOTHING, Cases, Display, is_none, is_set, truth
+from conclave.compiler.special_methods import ORDER, own_method
+from conclave.compiler.symbolic_values import LIST, NOTHING, Cases, Display, integer, is_none, is_of, is_set, truth
 from conclave.frontend.core import Node
+from conclave.language.types import EnumType
 
 Keyed = list[tuple[Any, Any, Expr]]
 """Items, each with its key, and whether it is there."""
@@ -47,10 +50,24 @@ def _has_set(key: Any) -> bool:
     return is_set(key) or (isinstance(key, Display) and any(map(_has_set, key.items)))
 
 
+def _with_ranks(run: Evaluator, keyed: Keyed) -> Keyed:
+    """Keys of an enum with its own ``__lt__`` as numbers, if that method is a strict weak order."""
+    keys = [key for _, key, _ in keyed]
+    if keys and own_method(run, keys[0], ORDER) and all(is_of(k, EnumType) and k.type == keys[0].type for k in keys):
+        members = keys[0].type.members
+        with suppress(Exception):  # the comparison of the keys is refused then
+            ranks = [sum(other < member for other in members) for member in members]
+            if all((a < b) == (x < y) for (a, x), (b, y) in product(zip(members, ranks, strict=True), repeat=2)):
+                numbers = list(map(run.terms.int, ranks))
+                return [(item, integer(run.terms.pick(key.leaf, numbers)), there) for item, key, there in keyed]
+    return keyed
+
+
 def in_order(run: Evaluator, elements: Display, key: Any, reverse: Expr, node: Node) -> Display:
     """The sorted list. As in Python, items with equal keys stay in the order that they have."""
     terms, entries = run.terms, elements.entries(run.terms)
     keyed = [(item, _key_of(run, key, item, there, node), there) for item, there in entries]
+    keyed = _with_ranks(run, keyed)
     if any(_has_set(run.frozen(key, node)) for _, key, _ in keyed):
         raise run.refuse(
             f"{node.text} sorts sets, which are only partly ordered", "sort by key=len or key=sorted", node
@@ -87,8 +104,7 @@ def extreme(run: Evaluator, collection: Any, key: Any, is_max: bool, over: Node,
         new = _key_of(run, key, item, there, node)
         keyed.append((item, new, there))
         old_item, old, some = best
-        first, second = (old, new) if is_max else (new, old)
-        better = run.under(terms.and_(there, some), lambda: less(run, first, second, True, node))
+        better = run.under(terms.and_(there, some), lambda: compare(run, ">" if is_max else "<", new, old, node))
         take = terms.and_(there, terms.or_(terms.not_(some), better))
         chosen = run.choose(take, item, old_item)
         best[:] = (
@@ -97,5 +113,7 @@ def extreme(run: Evaluator, collection: Any, key: Any, is_max: bool, over: Node,
             terms.or_(some, there),
         )
 
-    demand_order(run, visit(run, collection, over, note) or not _may_tie(run, keyed, node), node)
+    if not visit(run, collection, over, note):
+        has_own_order = any(own_method(run, key, ORDER) for _, key, _ in keyed)
+        demand_order(run, not has_own_order and not _may_tie(run, keyed, node), node)
     return best[0], best[2]

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import operator
 from collections import Counter
+from functools import partial
 from typing import Any
 
 from conclave.compiler import dicts, lists, queues, sequences
@@ -12,6 +13,7 @@ from conclave.compiler.evaluator import Evaluator
 from conclave.compiler.iteration import listed
 from conclave.compiler.iterators import known_number
 from conclave.compiler.sequences import Bounds
+from conclave.compiler.special_methods import dispatch, ordinary
 from conclave.compiler.symbolic_values import (
     NONE,
     Alias,
@@ -45,6 +47,8 @@ def element(run: Evaluator, base: Any, key: Any, node: Index) -> Any:
     """``base[key]``."""
     if is_of(base, types.MapType):  # as most are
         return dicts.map_entry(run, base, key, node)
+    if (result := dispatch(run, "[]", [base, key], node, partial(element, run, node=node))) is not None:
+        return result
     if isinstance(base, (Place, Alias, Value)) and is_instance_type(base.type):
         base = run.rvalue(base, node)
     if type(run.peek(base)) is Cases:
@@ -129,6 +133,7 @@ def part(run: Evaluator, base: Any, bounds: Bounds, node: Slice) -> Any:
     value = run.rvalue(run.present(base, "None cannot be indexed", node), node)
     if isinstance(value, Cases):
         return run.each(value, lambda one: part(run, one, bounds, node), node)
+    value = run.rvalue(ordinary(run, value, ["__getitem__"], node), node)
     if is_of(value, types.FifoType):
         return run.box(queues.sliced(run, value, bounds))
     if not is_sequence(value):

@@ -15,7 +15,19 @@ from conclave.compiler.evaluate import EXPRESSIONS
 from conclave.compiler.evaluator import Evaluator
 from conclave.compiler.execute import execute_function
 from conclave.compiler.expr import Expr
-from conclave.compiler.symbolic_values import Alias, Box, Cases, Closure, Display, Frame, SelfReference, Static, Value
+from conclave.compiler.special_methods import dispatch
+from conclave.compiler.symbolic_values import (
+    Alias,
+    Box,
+    Cases,
+    Closure,
+    Display,
+    Frame,
+    SelfReference,
+    Static,
+    Value,
+    truth,
+)
 from conclave.compiler.system import Check
 from conclave.frontend.core import Expression, Node, Target
 from conclave.frontend.lowering import lower
@@ -45,6 +57,9 @@ class SymbolicExecution(Evaluator):
 
     def apply(self, callee: Any, arguments: Sequence[Any], named: dict[str, Any], node: Node) -> Any:
         return calls.apply(self, callee, arguments, named, node)
+
+    def own_truth(self, thing: Any, node: Node) -> Any:
+        return dispatch(self, "bool", [thing], node, lambda value: truth(self.truth(value, node)))
 
     def call(self, function: Any, arguments: Sequence[Any], named: dict[str, Any], position: Position | None) -> Any:
         context, known, acting = self.context, self.context.cells.looks, self.context.cells.acting

@@ -2,17 +2,28 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections import Counter, OrderedDict
+from collections.abc import Callable, Collection, Sequence
 from dataclasses import dataclass, field
 from enum import Enum
 from functools import lru_cache
-from itertools import count
+from itertools import combinations, count
+from numbers import Number
 from typing import Any, NamedTuple
 
 from conclave.compiler.expr import Expr, Kind, Terms
 from conclave.frontend import core
 from conclave.language import types
-from conclave.language.data_types import ClassType, UnionType, WideSetType, field_names, is_record_class
+from conclave.language.data_types import (
+    BUILT_IN,
+    ClassType,
+    UnionType,
+    WideSetType,
+    beyond_fields,
+    field_names,
+    is_record_class,
+    own_attributes,
+)
 from conclave.language.types import FifoLeaf, ScalarLeaf, Type
 
 
@@ -43,13 +54,25 @@ class Static:
     value: Any
 
 
+@dataclass(frozen=True, eq=False)
+class Opaque:
+    """A constant of a class whose operations the compiler does not implement: see ``special_methods``.
+
+    base: the constant as an instance of the built-in class that it derives from; None if there is none.
+    """
+
+    value: Any
+    base: Any
+
+
 @dataclass(frozen=True)
 class Display:
     """A tuple, list, set, dict or record of Python's own, item by item.
 
     there: whether each item is in it; None if all are. The items of a dict are pairs, and no two that are there have
     the same key. Those of a set may repeat. is_ordered: False if Python may have them in another order. cls: the class
-    of a record or named tuple, or ``Counter``. missing: what makes the value for a key that a ``defaultdict`` lacks.
+    of a record or named tuple, ``Counter`` or ``OrderedDict``. missing: what makes the value for a key that a
+    ``defaultdict`` lacks.
     """
 
     items: tuple[Any, ...]
@@ -251,28 +274,47 @@ def typed_leaves(terms: Terms, of: Type, leaves: Sequence[Expr]) -> list[Expr]:
 
 
 def from_plain(terms: Terms, value: Any) -> Any:
-    """What a Python object met while compiling stands for: a value of the language, or a ``Static``."""
-    if type(value) is int:
+    """What a Python object met while compiling stands for: a value of the language, an ``Opaque`` or a ``Static``."""
+    cls: Any = type(value)
+    if cls is int:
         return integer(terms.int(value))
-    if isinstance(value, Enum):
-        of = _members(type(value))
-        return Value(of, (terms.int(of.index(value)),))
-    if isinstance(value, bool):
+    if cls is bool:
         return truth(terms.bool(value))
-    if isinstance(value, int):
-        return integer(terms.int(value))
-    if isinstance(value, str) or value is None:
+    if isinstance(value, Enum):
+        of = _members(cls)
+        if has_distinct_members(cls) and any(value is member for member in of.members):
+            return Value(of, (terms.int(of.index(value)),))
+    elif is_record_class(cls):
+        if beyond_fields(cls) is None and getattr(value, "__dict__", {}).keys() <= set(field_names(cls)):
+            return instance(cls, tuple(from_plain(terms, getattr(value, name)) for name in field_names(cls)))
+    elif cls in (Counter, OrderedDict):
+        return Display(tuple(from_plain(terms, item) for item in value.items()), "dict", cls=cls)
+    elif cls in BUILT_IN or cls.__module__.startswith("conclave.language."):
+        return _as_built_in(terms, value) or Static(value)
+    elif not isinstance(value, Collection | Number) or isinstance(value, type | range | bytes | complex):
         return Static(value)
-    if is_record_class(cls := type(value)):
-        fields = tuple(from_plain(terms, getattr(value, name)) for name in field_names(cls))
-        return instance(cls, fields)
-    if isinstance(value, tuple | list):
-        return Display(tuple(from_plain(terms, item) for item in value), "list" if isinstance(value, list) else "tuple")
-    if isinstance(value, frozenset | set):
-        return SET.holding([(from_plain(terms, item), terms.true) for item in sorted(value, key=repr)])
-    if isinstance(value, dict):
-        return Display(tuple(from_plain(terms, item) for item in value.items()), "dict")
-    return Static(value)
+    return Opaque(value, _as_built_in(terms, value))
+
+
+def _as_built_in(terms: Terms, value: Any) -> Any:
+    """An object as an instance of the built-in class that it derives from, without a call of any of its own methods."""
+    base: Any = next((base for base in BUILT_IN if isinstance(value, base)), None)
+    if base is None:
+        return None
+    if base is int:
+        return integer(terms.int(int.__int__(value)))
+    if base in (str, float):
+        return Static(str.__str__(value) if base is str else float.__float__(value))
+    if base in (set, frozenset):
+        return SET.holding([(from_plain(terms, item), terms.true) for item in sorted(base.__iter__(value), key=repr)])
+    items = dict.items(value) if base is dict else base.__iter__(value)
+    return Display(tuple(from_plain(terms, item) for item in items), base.__name__)
+
+
+@lru_cache(maxsize=1024)
+def has_distinct_members(cls: Any) -> bool:
+    """Whether no two members of an enum are equal, which its own ``__eq__`` may make them."""
+    return "__eq__" not in own_attributes(cls) or not any(a == b for a, b in combinations(cls, 2))
 
 
 def instance(cls: type, fields: tuple[Any, ...]) -> Display:
@@ -430,6 +472,11 @@ def is_dict(value: Any) -> bool:
     return isinstance(value, Display) and value.kind == "dict"
 
 
+def is_opaque(value: Any) -> bool:
+    """Whether ``value`` is an ``Opaque``, at least in some of its cases."""
+    return type(value) is Opaque or (type(value) is Cases and any(is_opaque(case) for case, _ in value.cases))
+
+
 def is_iterator(value: Any) -> bool:
     """Whether ``value`` is a generator or another iterator, at least in some of its cases."""
     if type(value) is Cases:
@@ -456,6 +503,8 @@ def describe(value: Any) -> str:
         return "None"
     if isinstance(value, Display):
         return f"a {value.cls.__name__ if value.cls else value.kind}"
+    if isinstance(value, Opaque):
+        return f"a constant of class {type(value.value).__name__}"
     if isinstance(value, Place | Alias):
         return (value.place if isinstance(value, Alias) else value).text
     if isinstance(value, Box):

@@ -17,6 +17,7 @@ from conclave.compiler.symbolic_values import (
     NOTHING,
     Cases,
     Display,
+    Opaque,
     Static,
     Value,
     describe,
@@ -47,7 +48,7 @@ def is_listable(value: Any) -> bool:
         return value.kind == "tuple" and value.cls is value.there is None and all(map(is_listable, value.items))
     if isinstance(value, Value):
         return value.type.is_scalar and not counters_in(value.type)
-    return isinstance(value, Static) and isinstance(value.value, str | float | None)
+    return isinstance(value, Opaque) or (isinstance(value, Static) and isinstance(value.value, str | float | None))
 
 
 def possible_values(run: Evaluator, value: Any, node: Node) -> list[tuple[Any, Expr]]:
@@ -55,7 +56,7 @@ def possible_values(run: Evaluator, value: Any, node: Node) -> list[tuple[Any, E
     terms = run.terms
     if not is_listable(value):
         raise run.refuse(f"{describe(value)} in {node.text}", "give it numbers or strings", node)
-    if isinstance(value, Static):
+    if isinstance(value, Static | Opaque):
         return [(value.value, terms.true)]
     if isinstance(value, Cases):
         return [
@@ -94,12 +95,12 @@ def tabulated(run: Evaluator, function: Callable[..., Any], arguments: Sequence[
 def tabulated_over(run: Evaluator, function: Callable[..., Any], rows: Sequence[tuple[Any, Expr]], node: Node) -> Any:
     """The same for rows of Python objects, each with whether it holds the arguments."""
     terms = run.terms
-    results: dict[tuple[type, str], tuple[Any, list[Expr]]] = {}
+    results: dict[tuple[type, str | int], tuple[Any, list[Expr]]] = {}
     failures: dict[str, list[Expr]] = {}
     for row, when in rows:
         try:
             result = function(*row)
-        except (ArithmeticError, ValueError, TypeError, LookupError, AttributeError) as problem:
+        except Exception as problem:  # a special method of the author may raise anything
             words = (
                 "division by zero"
                 if isinstance(problem, ZeroDivisionError)
@@ -107,7 +108,8 @@ def tabulated_over(run: Evaluator, function: Callable[..., Any], rows: Sequence[
             )
             failures.setdefault(words, []).append(when)
         else:
-            results.setdefault((type(result), repr(result)), (result, []))[1].append(when)
+            identity = repr(result) if type(result) in (int, str, float) else id(result)
+            results.setdefault((type(result), identity), (result, []))[1].append(when)
     for words, conditions in failures.items():
         run.check(terms.not_(terms.or_(*conditions)), words, node)
     cases = [(from_plain(terms, result), terms.or_(*conditions)) for result, conditions in results.values()]

@@ -148,6 +148,8 @@ class Compare(Expression):
     relation: Relation
     left: Expression
     right: Expression
+    is_negated: bool = False
+    """Whether this is the ``==`` under the ``Not`` that ``!=`` becomes. A class may define ``!=`` differently."""
 
 
 @dataclass(eq=False, repr=False)

@@ -386,7 +386,7 @@ class _Lowering:
             if k < len(node.ops) and not isinstance(right, Constant):
                 again = self.temporary(syntax)
                 right = core.Let(again.at, again.name, right, again)
-            related = core.Compare(at, _RELATIONS[type(op)], left, right)
+            related = core.Compare(at, _RELATIONS[type(op)], left, right, isinstance(op, ast.NotEq))
             parts.append(core.Not(at, related) if isinstance(op, ast.NotEq | ast.NotIn | ast.IsNot) else related)
             left = again
         return parts[0] if len(parts) == 1 else core.Junction(at, True, tuple(parts), True)

@@ -2,10 +2,14 @@
 
 from __future__ import annotations
 
+import collections
 import dataclasses
+import inspect
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
-from functools import cached_property
+from enum import Enum
+from functools import cached_property, lru_cache
+from types import MemberDescriptorType
 from typing import Any
 
 from conclave.language.types import Leaf, Plain, RecordType, ScalarLeaf, ScalarType, SetType, Type
@@ -59,16 +63,52 @@ def is_frozen(cls: Any) -> bool:
     return issubclass(cls, tuple) or bool(cls.__dataclass_params__.frozen)
 
 
+BUILT_IN = (int, str, float, tuple, list, set, frozenset, dict)
+"""The classes of Python whose operations the compiler implements."""
+
+_GENERATED = ("<string>", collections.__file__, dataclasses.__file__)
+"""The files of the methods that ``dataclass`` and ``namedtuple`` add to a class."""
+
+_TUPLE_FIELD = type(vars(collections.namedtuple("Pair", "first"))["first"])
+
+
+def own_attributes(cls: Any) -> frozenset[str]:
+    """The attributes of a class, except those of built-in classes, of ``Enum``, and the generated ones of records."""
+    return _own_attributes(cls)
+
+
+@lru_cache(maxsize=1024)
+def _own_attributes(cls: type) -> frozenset[str]:
+    is_own: dict[str, bool] = {}
+    for base in reversed(cls.__mro__):
+        is_record = "_fields" in vars(base) or "__dataclass_fields__" in vars(base)
+        for name, value in vars(base).items():
+            code = getattr(getattr(value, "__func__", value), "__code__", None)
+            is_generated = is_record and getattr(code, "co_filename", None) in _GENERATED
+            is_own[name] = base not in (object, Enum, *BUILT_IN) and not is_generated
+    return frozenset(name for name in is_own if is_own[name])
+
+
+@lru_cache(maxsize=1024)
 def beyond_fields(cls: Any) -> str | None:
     """What makes the instances of such a class more than their fields; None if nothing does."""
-    for name in ("__post_init__", "__init__", "__eq__", "__lt__", "__bool__", "__len__", "__getattr__"):
-        code = getattr(getattr(cls, name, None), "__code__", None)
-        if code is not None and code.co_filename != "<string>":  # what dataclasses write has no file
+    is_tuple = issubclass(cls, tuple)
+    names = ["__post_init__", "__init__", "__eq__", "__lt__", "__bool__", "__len__", "__getattr__", "__getattribute__"]
+    names += ["__class__", *([] if is_tuple else ["__new__"]), *([] if is_frozen(cls) else ["__setattr__"])]
+    for name in names:
+        if name in own_attributes(cls):
             return name
-    if issubclass(cls, tuple):
+    if type(cls).__call__ is not type.__call__:
+        return f"the metaclass {type(cls).__name__}"
+    for name in field_names(cls):
+        kind = type(inspect.getattr_static(cls, name, None))
+        if kind is not _TUPLE_FIELD and (is_tuple or (hasattr(kind, "__set__") and kind is not MemberDescriptorType)):
+            return f"an attribute that hides the field {name}"
+    if is_tuple:
         return None
-    if not cls.__dataclass_params__.eq:
-        return "eq=False"
+    for option in ("eq", "init"):
+        if not getattr(cls.__dataclass_params__, option):
+            return f"{option}=False"
     return next((f"options for {one.name}" for one in dataclasses.fields(cls) if not (one.init and one.compare)), None)
 
 

@@ -15,7 +15,7 @@ from typing import Any, ClassVar
 from conclave.base.errors import ModelFault
 from conclave.language import types
 from conclave.language.beyond import go_beyond, leave_range
-from conclave.language.data_types import ClassType, UnionType, WideSetType
+from conclave.language.data_types import ClassType, LiteralType, UnionType, WideSetType
 from conclave.language.ever_sent import SaidType
 from conclave.language.types import Plain, Type
 
@@ -102,6 +102,7 @@ def lower(of: Type, value: Any, is_compared: bool = False) -> Plain:
     if isinstance(value, View):
         value = value._loose()
     if isinstance(of, types.ScalarType):
+        value = value if type(value) is int else _exact(of, value)
         if isinstance(of, types.CounterType) and isinstance(value, int) and value > of.spread:
             if not is_compared:
                 go_beyond()
@@ -115,7 +116,8 @@ def lower(of: Type, value: Any, is_compared: bool = False) -> Plain:
                 return of.of_variant(k, lower(variant, value, is_compared))
     elif isinstance(of, ClassType):
         if issubclass(of.cls, tuple) and isinstance(value, tuple | list) and len(value) == len(of.names):
-            return _record(of, dict(zip(of.names, value, strict=True)), is_compared)
+            parts = tuple.__iter__(value) if isinstance(value, tuple) else value
+            return _record(of, dict(zip(of.names, parts, strict=True)), is_compared)
         if value.__class__ is of.cls and of.cls is not tuple:
             return _record(of, {name: getattr(value, name) for name in of.names}, is_compared)
     elif isinstance(of, types.RecordType) and isinstance(value, RecordLiteral):
@@ -138,13 +140,20 @@ def lower(of: Type, value: Any, is_compared: bool = False) -> Plain:
     raise ModelFault(f"{show(value)} is no value of {of}")
 
 
+def _exact(of: Type, value: Any) -> Any:
+    """The state holds plain numbers and strings, without the special methods of a subclass."""
+    if isinstance(of, types.IntType) and isinstance(value, int) and not isinstance(value, bool):
+        return int.__int__(value)
+    return str.__str__(value) if isinstance(of, LiteralType) and isinstance(value, str) else value
+
+
 def stored(of: Type, value: Any) -> Plain:
     """What a part of the state holds once it is ``value``.
 
     A number outside of its range stays for the rest of the step: where a condition disables that, nothing is wrong.
     """
-    is_number = isinstance(of, types.IntType) and isinstance(value, int) and not isinstance(value, bool)
-    if is_number and not of.contains(value):
+    value = value if type(value) is int else _exact(of, value)
+    if isinstance(of, types.IntType) and type(value) is int and not of.contains(value):
         leave_range(of.overflow(value))
         return value
     return lower(of, value)
@@ -327,7 +336,9 @@ class InstanceView(RecordView):
 def _made(of: ClassType, plain: Plain) -> Any:
     """An instance of the class of a record."""
     parts = (lift(part, one) for part, one in zip(of.types, plain, strict=True))
-    return tuple(parts) if of.cls is tuple else of.cls(**dict(zip(of.names, parts, strict=True)))
+    if issubclass(of.cls, tuple):
+        return tuple.__new__(of.cls, parts)  # its own __new__ ran when the value was made
+    return of.cls(**dict(zip(of.names, parts, strict=True)))
 
 
 def _instance(of: ClassType, plain: Plain, slot: Slot | None) -> Any:
@@ -373,6 +384,7 @@ class MapView(CollectionView):
 
     def _place(self, key: Any) -> int:
         domain = self._type.domain
+        key = _exact(domain, key)
         if not domain.contains(key):
             raise ModelFault(f"{show(key)} is outside {domain}, the domain of the map")
         return int(domain.index(key))
