@@ -87,6 +87,9 @@ class Tally:
     counts: dict = dataclasses.field(default_factory=lambda: defaultdict(int))
 
 
+Peer.__add__ = lambda self, other: other
+
+
 def size_as_key(key):
     return len({{key: 1}})
 """
@@ -137,6 +140,8 @@ def test_everyday_uses_are_accepted(body: str) -> None:
     [
         ("self.out = WEIGHT[self.x] + len(WEIGHT)", "gets new keys when it is read"),
         ("self.flag = self.x in DOUBLE or DOUBLE[self.a[0]] > 0", "gets new keys when it is read"),
+        ("WEIGHT[self.x] += 1", "is a constant"),
+        ("self.out = self.peer[0] + 1", "Peer.__add__"),
         ("WEIGHT.clear()", "has no clear"),
         ("self.out = len({Unique(1), Unique(self.x)})", "Unique.__hash__"),
         ("clock = Clock(0)\nfor v in set(self.log):\n    clock += v", "loop over a set"),

@@ -147,8 +147,9 @@ def _have_one_class(run: Evaluator, operands: Sequence[Any]) -> bool:
 def _inlined(run: Evaluator, name: str, operands: Sequence[Any], node: Node) -> Any:
     cls = next(classes_of(run, operands[0]))
     method = inspect.getattr_static(cls, name, None)
-    if isinstance(method, FunctionType) and not is_foreign(method, type(run.model)):
-        receiver = run.present(operands[0], "None as an operand", node)
+    receiver = run.present(operands[0], "None as an operand", node)
+    is_view = is_of(run.peek(receiver), ClassType)  # the interpreter's view of the state has no special methods
+    if isinstance(method, FunctionType) and not is_foreign(method, type(run.model)) and not is_view:
         result = run.call(method, [receiver, *operands[1:]], {}, node.position)
         if all(case != Static(NotImplemented) for case, _ in cases_of(run.terms, result)):
             return result

@@ -21,6 +21,7 @@ from conclave.compiler.symbolic_values import (
     Cases,
     Frame,
     Method,
+    Opaque,
     Place,
     Static,
     Value,
@@ -92,7 +93,7 @@ def assign(run: Evaluator, base: Any, key: Any, value: Any, node: Index) -> None
     """``base[key] = value``."""
     base = run.present(base, "None cannot be indexed", node)
     content = run.peek(base)
-    if isinstance(base, Static) and isinstance(base.value, types.Type):
+    if isinstance(base, Opaque) or (isinstance(base, Static) and isinstance(base.value, types.Type)):
         remedy = f"declare a variable: {node.base.text.removeprefix('self.').lower()} = Map(...), Set(...) or Fifo(...)"
         raise run.refuse(f"{node.base.text} is a constant, which no rule changes", remedy, node.base)
     if is_of(content, types.MapType):
