@@ -64,9 +64,26 @@ def line_at(position):
 @pytest.mark.parametrize("use", USES)
 def test_a_result_that_ignores_its_conditions_is_refused(tmp_path, use):
     for k, body in enumerate(WRONG[:-1] if "return True" in use else WRONG):
-        with pytest.raises(ModelMistake, match=r"not a truth value|always returns None") as caught:
+        with pytest.raises(ModelMistake, match=r"not a truth value|always returns None|ignores its elements") as caught:
             checked(tmp_path, f"{VOTES}{use}\n    {body}", engine=("explorer", "simulate")[k % 2])
         assert line_at(caught.value.position) in (body, use.partition("\n")[0])
+
+
+@pytest.mark.parametrize(
+    "body",
+    [
+        "return all(actor.is_fine for actor in actors)",
+        "return all(actor.votes == 0 or actor.is_fine for actor in actors)",
+        "return not any(not actors[i].is_fine for i in range(2) if actors[i])",
+        "return all((a.votes == b.votes for b in actors) for a in actors)",
+        "return all([a.votes == b.votes for b in actors] for a in actors)",
+        "return bool([actor.votes < 2 for actor in actors])",
+    ],
+)
+def test_a_test_inside_of_a_predicate_that_ignores_its_conditions_is_refused(tmp_path, body):
+    with pytest.raises(ModelMistake, match=r"always true|ignores its elements") as caught:
+        checked(tmp_path, f"{VOTES}@invariant\ndef p(actors):\n    {body}")
+    assert line_at(caught.value.position) == body
 
 
 def test_a_bound_that_passes_none_on_is_refused(tmp_path):

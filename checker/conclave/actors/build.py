@@ -13,6 +13,7 @@ from conclave.actors.cast import Cast, cast_of, declarations
 from conclave.actors.local import Behavior, Local, Outcome
 from conclave.actors.model import ActorSystem
 from conclave.actors.numbering import Numbering, Sort
+from conclave.actors.predicates import check_predicates
 from conclave.actors.tables import TABLES, Question, Tables, question_of, rightful
 from conclave.actors.words import message_words
 from conclave.base.errors import ModelMistake, UsageError
@@ -164,6 +165,8 @@ def _values(of: Any, parameters: Mapping[str, Any]) -> dict[str, Any]:
 
 def _behavior(of: Any, values: dict[str, Any]) -> Behavior:
     cast = cast_of(of._kind, values)
+    for kind in dict.fromkeys(cast.kinds):
+        check_predicates(kind)
     return Behavior(cast, [bool(values["crashes"])] * cast.n + [bool(most) for _, most in _parties(cast)])
 
 

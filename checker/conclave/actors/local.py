@@ -19,6 +19,7 @@ from typing import Any, NamedTuple
 from conclave.actors.actor import Actor, defines, state_of, view_of
 from conclave.actors.cast import Cast
 from conclave.actors.frames import Unseen
+from conclave.actors.line_tracer import Line, LineTracer
 from conclave.actors.lost_events import noting_dropped_coroutines
 from conclave.actors.predicates import truth_of
 from conclave.actors.process import Event, Kind, Message, Move, Process, disk_picture
@@ -69,7 +70,8 @@ class Local:
 class Outcome(NamedTuple):
     """What comes of a move, or of none. after: None if the actor fails, or leaves its bound.
 
-    ticks: the timers that are set. options: how many each ``choose`` had.
+    ticks: the timers that are set. options: how many each ``choose`` had. lines: those that it runs, unless they were
+    known to be reached.
     """
 
     move: Move | None
@@ -79,6 +81,7 @@ class Outcome(NamedTuple):
     output: tuple[str, ...] = ()
     failure: ModelFault | None = None
     options: tuple[int, ...] = ()
+    lines: tuple[Line, ...] = ()
 
     def is_idle(self, before: Local) -> bool:
         """Whether a timer expires to no effect, as one does that polls: that is no step."""
@@ -103,6 +106,7 @@ class Behavior:
         self.cast, self.may_crash = cast, may_crash
         self.shared = SharedData(set(cast.kinds))
         self.watch = Watch(self.shared)
+        self.tracer = LineTracer(set(cast.kinds))
         self.states: dict[Hashable, Local] = {}
         self.work = 0
         """Objects pictured so far: a measure of effort that does not depend on the machine."""
@@ -140,7 +144,7 @@ class Behavior:
             with closing(self.replay(local)) as process:
                 self._demand_same(local, process)
                 output.seek(0), output.truncate()
-                outcome = self.take(local, process, move, output)
+                outcome = self.take(local, process, move, output)._replace(lines=self.tracer.new_lines())
                 asks_detector |= process.asks_detector
                 asks_clock |= process.asks_clock
                 if move.cut:
@@ -162,11 +166,19 @@ class Behavior:
         crashes = tuple(one for one in cuts.values() if one.after is not None)
         return Step(tuple(outcomes), crashes, asks_detector, asks_detector or asks_clock)
 
+    def note_reachable(self, local: Local, outcome: Outcome) -> None:
+        """Note that some run has this outcome."""
+        if outcome.move is not None:
+            self.tracer.count(outcome.lines)
+            self.tracer.has_restarts |= outcome.move.event.kind is Kind.START and local.parent is not None
+            self.tracer.has_suspicions |= bool(outcome.move.event.suspected)
+
     def take(self, local: Local, process: Process, move: Move, output: Any = None) -> Outcome:
         """Let a live actor make a move; it is in the state ``local``. output: the text that it prints to."""
         failure, lines, is_within = None, list[str](), True
         try:
-            is_within = watched(self.watch, self._take, process, move)
+            call = watched, self.watch, self._take, process, move
+            is_within = watched(*call[1:]) if output is None else self.tracer.traced(*call)
         except Endless as error:
             raise self._endless(error) from None
         except ModelMistake:

@@ -11,6 +11,7 @@ from contextlib import contextmanager
 from typing import TYPE_CHECKING, Any
 
 from conclave.actors.actor import Actor
+from conclave.actors.predicates import PREDICATES
 from conclave.actors.process import Clock
 from conclave.actors.runtime import Awaited
 from conclave.base.errors import Position
@@ -21,16 +22,7 @@ if TYPE_CHECKING:
     from conclave.actors.local import Behavior
 
 _NEVER_AWAITED = "coroutine '(.*)' was never awaited"
-_HOOKS = (
-    "on_start",
-    "on_restart",
-    "on_message",
-    "on_timeout",
-    "is_within",
-    "is_rightful",
-    "awaits_message",
-    "awaits_actor",
-)
+_HOOKS = ("on_start", "on_restart", "on_message", "on_timeout", *PREDICATES)
 
 
 @contextmanager

@@ -95,6 +95,7 @@ class Numbering:
         if len(step.outcomes) > 1 or step.asks_detector or first.after is None or first.sent or first.ticks:
             self._need_ways(Sort.START, 1)
             return self._numbered(unborn)
+        self.behavior.note_reachable(unborn, first)
         return self._numbered(first.after)
 
     def _warm_up(self) -> tuple[int, bool]:

@@ -2,18 +2,25 @@
 
 from __future__ import annotations
 
+import ast
 import dis
 import inspect
 import sys
-from collections.abc import Awaitable, Callable, Iterator, ValuesView
+import textwrap
+from collections.abc import Awaitable, Callable, Iterator, Mapping, ValuesView
 from functools import lru_cache
 from itertools import pairwise
 from types import CodeType
 from typing import Any
 
 from conclave.base.errors import ModelMistake, Position
-from conclave.language.source_places import position_of
+from conclave.language.marks import KINDS
+from conclave.language.source_places import is_tool, position_of
 
+PREDICATES = ("is_within", "is_rightful", "awaits_message", "awaits_actor")
+"""The methods of an actor whose result is taken for a truth value."""
+
+_FORGOT_ALL = "did you forget all(...) or any(...)?"
 _COLLECTIONS = (list, tuple, set, frozenset, ValuesView)
 
 
@@ -24,7 +31,7 @@ def truth_of(result: Any, predicate: Callable[..., Any]) -> bool:
     function = inspect.unwrap(getattr(predicate, "__func__", predicate))
     if not inspect.isfunction(function):
         return bool(result)
-    code, remedy = function.__code__, "did you forget all(...) or any(...)?"
+    code, remedy = function.__code__, _FORGOT_ALL
     if result is None and code.co_names and not _returning_lines(code):  # without names, it is a placeholder
         sys.setprofile(None)
         raise always_none(function)
@@ -45,9 +52,81 @@ def truth_of(result: Any, predicate: Callable[..., Any]) -> bool:
     raise ModelMistake(f"{function.__name__} returns {what}, not a truth value", remedy, place)
 
 
+def check_predicates(kind: type) -> None:
+    """Raise ``ModelMistake`` if a test inside of a predicate of a class ignores a condition."""
+    members = {name: inspect.getattr_static(kind, name) for name in dir(kind)}
+    functions = {name: getattr(member, "__func__", member) for name, member in members.items()}
+    functions = {
+        name: function
+        for name, function in functions.items()
+        if inspect.isfunction(function) and not is_tool(function.__code__.co_filename)
+    }
+    for name, function in functions.items():
+        if name in PREDICATES or any(hasattr(function, mark) for mark in KINDS):
+            _check_inner_tests(function, functions)
+
+
 def always_none(function: Callable[..., Any]) -> ModelMistake:
     """Return the error about a predicate that has no other result than None."""
     return ModelMistake(f"{function.__name__} always returns None", "did you forget return?", position_of(function))
+
+
+def _check_inner_tests(predicate: Any, methods: Mapping[str, Any]) -> None:
+    """Refuse a test inside of a predicate that ignores a condition, as in ``all(actor.is_ok for actor in actors)``."""
+    try:
+        source, first = inspect.getsourcelines(predicate)
+        tree = ast.parse(textwrap.dedent("".join(source)))
+    except (OSError, TypeError, SyntaxError):
+        return
+    for test in _tests_in(tree):
+        if isinstance(test, ast.Attribute) and _is_method(test.attr, methods) and _is_actor(test.value, tree):
+            problem, remedy = f"{ast.unparse(test)} is a method, and so always true", "call it"
+        elif isinstance(test, ast.GeneratorExp) or (
+            isinstance(test, ast.ListComp) and isinstance(test.elt, ast.Compare)
+        ):
+            problem, remedy = f"the truth of {ast.unparse(test)} ignores its elements", _FORGOT_ALL
+        else:
+            continue
+        raise ModelMistake(problem, remedy, Position(inspect.getfile(predicate), first + test.lineno - 1, 1))
+
+
+def _is_method(name: str, methods: Mapping[str, Any]) -> bool:
+    """Tell whether a name is that of a method, which no attribute hides."""
+    return name in methods and not any(
+        instruction.opname == "STORE_ATTR" and instruction.argval == name
+        for method in methods.values()
+        for instruction in dis.get_instructions(method)
+    )
+
+
+def _is_actor(node: ast.expr, tree: ast.Module) -> bool:
+    """Tell whether an expression is ``self``, an element of the parameter with all actors, or loops over that."""
+    parameters = {part.arg for part in ast.walk(tree) if isinstance(part, ast.arg)} - {"self", "message", "timer"}
+    loops = (part for part in ast.walk(tree) if isinstance(part, ast.For | ast.comprehension))
+    names = {ast.unparse(loop.target) for loop in loops if ast.unparse(loop.iter) in parameters}
+    if isinstance(node, ast.Subscript):
+        return ast.unparse(node.value) in parameters
+    return ast.unparse(node) in {"self", "other", *names}
+
+
+def _tests_in(tree: ast.AST) -> Iterator[ast.expr]:
+    """Yield the expressions whose truth value is taken."""
+    tests: list[ast.expr] = []
+    for node in ast.walk(tree):
+        match node:
+            case ast.If(test) | ast.IfExp(test) | ast.While(test) | ast.Assert(test) | ast.UnaryOp(ast.Not(), test):
+                tests.append(test)
+            case ast.Call(ast.Name("all" | "any"), [ast.GeneratorExp(test) | ast.ListComp(test)]):
+                tests.append(test)
+            case ast.Call(ast.Name("bool"), [test]) | ast.Return(ast.BoolOp() as test):
+                tests.append(test)
+            case ast.comprehension(ifs=filters):
+                tests += filters
+    for test in tests:  # which grows meanwhile
+        if isinstance(test, ast.BoolOp):
+            tests += test.values
+        else:
+            yield test
 
 
 def _holds_false(collection: Any, depth: int = 0) -> bool:

@@ -12,6 +12,7 @@ from typing import Any, NamedTuple
 
 from conclave.actors.actor import state_of, view_of
 from conclave.actors.cast import Cast
+from conclave.actors.line_tracer import LineTracer
 from conclave.actors.runtime import Awaited, Runtime
 from conclave.actors.snapshot import Snapshot
 
@@ -187,10 +188,15 @@ def disk_picture(disk: dict[Any, Any]) -> Hashable:
 
 
 def _unwatched(function: Any, *arguments: Any) -> Any:
-    """Conclave's own work inside of a step, which a profile function would only slow down."""
-    watch = sys.getprofile()
+    """Conclave's own work inside of a step, which profiling and tracing would only slow down."""
+    watch, tracer = sys.getprofile(), sys.gettrace()
     sys.setprofile(None)
+    is_traced = isinstance(getattr(tracer, "__self__", None), LineTracer)
+    if is_traced:
+        sys.settrace(None)
     try:
         return function(*arguments)
     finally:
+        if is_traced:
+            sys.settrace(tracer)
         sys.setprofile(watch if callable(watch) else None)

@@ -100,8 +100,10 @@ class Tables:
     def _step(self, key: int) -> list[int]:
         numbering, row = self.numbering, [0] * len(self.steps.widths)
         local, outcome = self.outcome(key)
-        if outcome is not None and outcome.failure is not None:
-            raise outcome.failure
+        if outcome is not None:
+            self.behavior.note_reachable(local, outcome)
+            if outcome.failure is not None:
+                raise outcome.failure
         if not numbering.fits(self.shape):
             raise Overflow("the tables are too small", TABLES, self._generation + 1)
         if outcome is not None and numbering.endless and numbering.is_far(outcome.after):

@@ -19,6 +19,7 @@ from conclave.actors.predicates import always_none
 from conclave.actors.process import REQUEST_NUMBERS
 from conclave.actors.replay import confirm
 from conclave.actors.tables import TABLES
+from conclave.actors.unreached import unreached_lines
 from conclave.base.deadline import GaveUp, end_alarm, until
 from conclave.base.errors import UsageError
 from conclave.base.numerals import grouped
@@ -28,6 +29,7 @@ from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.language.warnings import warn
 from conclave.native.tables import HashedColumn
+from conclave.runs.environment import NO_FAULTS, faults_in_words
 from conclave.runs.progress import Progress
 from conclave.runs.request import Request
 from conclave.runs.verdict import Outcome, Run, Verdict
@@ -65,6 +67,9 @@ def answer_about_actors(request: Request, engine: str) -> Run:
             raise always_none(kind.is_within)
     for warning in lost_events(behavior):
         warn(model, warning)
+    if engine == EXPLORER and run.figures is not None and run.figures.complete:
+        has_faults = faults_in_words(model) != NO_FAULTS or model.delays != 0
+        run = replace(run, unreached=unreached_lines(behavior, has_faults))
     return _told(_audited(request, run))
 
 

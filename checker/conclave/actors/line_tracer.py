@@ -1,0 +1,99 @@
+"""Which lines of the author's actors the reachable steps run.
+
+A step is traced when Python first takes it. Random walks take some that no run may reach, so its lines count only
+once the search asks for it. A function whose lines all count is not traced any further.
+"""
+
+from __future__ import annotations
+
+import inspect
+import sys
+from collections.abc import Callable, Iterable
+from types import CodeType, FrameType
+from typing import Any, TypeVar
+
+from conclave.language.source_places import LIBRARIES, is_tool
+
+T = TypeVar("T")
+Line = tuple[str, int]
+
+
+def own_functions(kind: type) -> list[Any]:
+    """Return the functions in the body of a class, unless the class belongs to Conclave or to a library."""
+    members = (getattr(member, "__func__", None) or getattr(member, "fget", member) for member in vars(kind).values())
+    functions = [inspect.unwrap(member) for member in members if inspect.isfunction(member)]
+    return [
+        function
+        for function in functions
+        if inspect.isfunction(function)
+        and function.__code__.co_qualname.startswith(f"{kind.__qualname__}.")
+        and not is_tool(function.__code__.co_filename)
+        and not function.__code__.co_filename.startswith((*LIBRARIES, "<"))
+    ]
+
+
+def lines_of(code: CodeType) -> set[int]:
+    """Return the lines that have instructions in a code object or in one inside of it."""
+    inner = (lines_of(constant) for constant in code.co_consts if isinstance(constant, CodeType))
+    return {line for _, _, line in code.co_lines() if line}.union(*inner)
+
+
+class LineTracer:
+    """Collects the lines that steps run in some classes."""
+
+    def __init__(self, kinds: Iterable[type]) -> None:
+        self.reached: set[Line] = set()
+        self.is_complete = True
+        """False if a step ran that could not be traced."""
+        self.has_restarts = self.has_suspicions = False
+        """Whether a reachable step is a restart, and whether the detector suspects a node in one."""
+        self._files = {function.__code__.co_filename for kind in kinds for function in own_functions(kind)}
+        self._codes: list[CodeType] = []
+        self._pending: dict[int, set[Line]] = {}
+        """By ``id`` of a code object that is kept in ``_codes``, its lines that are not reached yet."""
+        self._seen: set[Line] = set()
+
+    def traced(self, function: Callable[..., T], *arguments: Any) -> T:
+        """Call a function and note the lines that it runs, for ``new_lines``."""
+        if sys.gettrace() is not None:  # a debugger keeps its breakpoints
+            self.is_complete = False
+        if not self.is_complete or not self._files:
+            return function(*arguments)
+        sys.settrace(self._on_call)
+        try:
+            return function(*arguments)
+        finally:
+            sys.settrace(None)
+
+    def new_lines(self) -> tuple[Line, ...]:
+        """Return the lines that have run since the last call, and are not known to be reached."""
+        lines = tuple(self._seen - self.reached)
+        self._seen.clear()
+        return lines
+
+    def count(self, lines: tuple[Line, ...]) -> None:
+        """Count the lines of a step that is reachable."""
+        if not self.reached.issuperset(lines):
+            self.reached.update(lines)
+            for pending in filter(None, self._pending.values()):
+                pending.difference_update(lines)
+
+    def _on_call(self, frame: FrameType, event: str, argument: Any) -> Any:
+        code = frame.f_code
+        pending = self._pending.get(id(code))
+        if pending is None:
+            is_own = code.co_filename in self._files
+            lines = {(code.co_filename, line) for _, _, line in code.co_lines() if line} if is_own else set()
+            pending = self._pending[id(code)] = lines - self.reached
+            self._codes.append(code)
+            if code.co_name == "call_blocking":  # Python does not announce the frames that a greenlet resumes
+                self.is_complete = False
+        if not pending:
+            return None
+        self._seen.add((code.co_filename, frame.f_lineno))
+        return self._on_line
+
+    def _on_line(self, frame: FrameType, event: str, argument: Any) -> Any:
+        if event == "line":
+            self._seen.add((frame.f_code.co_filename, frame.f_lineno))
+        return self._on_line

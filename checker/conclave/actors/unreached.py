@@ -1,0 +1,196 @@
+"""The lines of an actor's class that no reachable step ran, except for those that the configuration excludes."""
+
+from __future__ import annotations
+
+import ast
+import linecache
+from collections.abc import Iterable, Iterator, Sequence
+
+from conclave.actors.actor import Actor
+from conclave.actors.line_tracer import lines_of, own_functions
+from conclave.actors.local import Behavior
+from conclave.actors.predicates import PREDICATES
+from conclave.actors.switches import Switches
+from conclave.language.marks import KINDS
+from conclave.runs.coverage import UnreachedLines
+
+Method = ast.FunctionDef | ast.AsyncFunctionDef
+
+_CAUSES = {"on_timeout": "set_timer", "on_message": "send", "on_request": "request"}
+"""For a handler, the call that makes it run."""
+_OBSERVERS = (*PREDICATES, "state")
+
+
+def unreached_lines(behavior: Behavior, has_faults: bool) -> tuple[UnreachedLines, ...]:
+    """Return the blocks that were never entered; it is meaningful only after a complete search."""
+    if not behavior.tracer.is_complete:
+        return ()
+    classes = [_Class(behavior, kind, has_faults) for kind in dict.fromkeys(behavior.cast.kinds) if own_functions(kind)]
+    executed = set[str]().union(*(source.executed for source in classes))
+    while True:
+        # Excluded code sends no messages and calls no methods, which excludes further code.
+        excluded = [statement for source in classes for statement in source.excluded]
+        effects = _effects([statement for statement in excluded if ast.unparse(statement) not in executed]) - executed
+        mentioned = _words([*excluded, *(statement for source in classes for statement in source.outside)])
+        if not any(source.exclude_dependents(effects, mentioned) for source in classes):
+            return tuple(sorted(lines for source in classes for lines in source.ranges()))
+
+
+class _Class:
+    """Sorts the statements of one class into executed, excluded and unreached ones."""
+
+    def __init__(self, behavior: Behavior, kind: type[Actor], has_faults: bool) -> None:
+        self.executed: set[str] = set()
+        """The simple statements that ran and their words, except for attributes that only get an initial value."""
+        self.excluded: list[ast.AST] = []
+        """Code that the configuration switches off."""
+        self.outside: list[ast.AST] = []
+        """Code that is no part of a step, such as invariants."""
+        self._unreached: list[tuple[Sequence[ast.stmt], set[str], bool]] = []
+        """Each block, the words that it depends on, and whether it is the body of a method."""
+        functions, self._tracer, self._has_faults = own_functions(kind), behavior.tracer, has_faults
+        self._file = functions[0].__code__.co_filename
+        self._ran = {line for file, line in self._tracer.reached if file == self._file}
+        self._has_code = set[int]().union(*(lines_of(function.__code__) for function in functions))
+        try:
+            module = ast.parse("".join(linecache.getlines(self._file, functions[0].__globals__)))
+        except SyntaxError:  # the file has changed
+            return
+        self._switches = Switches(behavior.cast, kind, module, self._tracer.has_suspicions)
+        by_line = {function.__code__.co_firstlineno: function for function in functions}
+        self.outside += [node for node in module.body if isinstance(node, Method)]
+        for method in (node for node in ast.walk(module) if isinstance(node, Method)):
+            function = by_line.get(min(node.lineno for node in (method, *method.decorator_list)))
+            if function is None:
+                continue
+            is_observer = method.name in _OBSERVERS or any(hasattr(function, mark) for mark in KINDS)
+            is_off = method.name == "on_restart" and not self._tracer.has_restarts
+            self._is_start = method.name in ("on_start", "__init__", "run")
+            if is_observer or (method.name.startswith("__") and method.name != "__init__"):
+                self.outside += method.body
+            elif is_off:
+                self.excluded += method.body
+            elif self._has_run(method.body):
+                self._visit(method.body, set())
+            else:
+                self._unreached.append((method.body, {method.name, _CAUSES.get(method.name, method.name)}, True))
+
+    def exclude_dependents(self, effects: set[str], mentioned: set[str]) -> bool:
+        """Exclude the blocks that wait for something that excluded code does; tell whether there are any."""
+        for entry in self._unreached:
+            block, words, is_method = entry
+            names = words - set(_CAUSES.values()) if is_method else set()
+            if words & effects or names & mentioned:
+                self._unreached.remove(entry)
+                self.excluded += block
+                return True
+        return False
+
+    def ranges(self) -> Iterator[UnreachedLines]:
+        """Yield the unreached blocks, except for those that are meant never to run or that do nothing."""
+        for block, _, _ in self._unreached:
+            statements = [statement for statement in block if self._does_something(statement)]
+            match statements:
+                case [] | [*_, ast.Raise() | ast.Assert(ast.Constant(False))]:
+                    continue
+            yield UnreachedLines(self._file, statements[0].lineno, block[-1].end_lineno or block[-1].lineno)
+
+    def _does_something(self, statement: ast.stmt) -> bool:
+        is_literal = isinstance(statement, ast.Expr) and isinstance(statement.value, ast.Constant)
+        return (
+            not is_literal and not isinstance(statement, ast.Pass) and not self._has_code.isdisjoint(_lines(statement))
+        )
+
+    def _has_run(self, block: Sequence[ast.stmt]) -> bool:
+        return any(not self._ran.isdisjoint(_lines(statement)) for statement in block)
+
+    def _visit(self, block: Sequence[ast.stmt], words: set[str], is_excluded: bool = False) -> bool:
+        """Sort the statements of a block, and tell whether the configuration decides if its end is reached.
+
+        ``words`` and ``is_excluded`` describe the condition for entering it.
+        """
+        last = max((k for k, statement in enumerate(block) if self._has_run([statement])), default=-1)
+        for statement in block[: last + 1]:
+            words, is_excluded = self._visit_statement(statement)
+        if is_excluded:
+            self.excluded += block[last + 1 :]
+        elif block[last + 1 :]:
+            self._unreached.append((block[last + 1 :], words, False))
+        return is_excluded
+
+    def _visit_statement(self, statement: ast.stmt) -> tuple[set[str], bool]:
+        """Sort the blocks of a statement that ran, and return the condition for getting past it."""
+        match statement:
+            case ast.If(test, body, orelse) | ast.While(test, body, orelse):
+                words, never_false = _words([test]), self._rules_out(test, False)
+                never_true = self._rules_out(test, True)
+                is_decided = self._visit(body, words, never_true)
+                self._visit(orelse, words, never_false)
+                return words, (never_true or never_false) if isinstance(statement, ast.If) else is_decided
+            case ast.For(_, over, body, orelse) | ast.AsyncFor(_, over, body, orelse):
+                is_decided = self._visit(body, _words([over]), self._rules_out(over, True))
+                self._visit(orelse, set(), is_decided)
+                return set(), is_decided
+            case ast.Match(subject, cases):
+                is_fixed = self._switches.is_fixed(subject)
+                for case in cases:
+                    is_off = is_fixed or (case.guard is not None and self._rules_out(case.guard, True))
+                    self._visit(case.body, _words([case.pattern]), is_off)
+                return set(), is_fixed
+            case ast.Try(body, handlers, orelse, final) | ast.TryStar(body, handlers, orelse, final):
+                needs_fault = [
+                    not self._has_faults and "TimeoutError" in _words([handler.type or ast.Pass()])
+                    for handler in handlers
+                ]
+                for block in (body, orelse, final):
+                    self._visit(block, set())
+                for handler, is_off in zip(handlers, needs_fault, strict=True):
+                    self._visit(handler.body, set(), is_off)
+                return set(), any(needs_fault)
+            case ast.With(body=body) | ast.AsyncWith(body=body):
+                self._visit(body, set())
+            case ast.FunctionDef(name, body=body) | ast.AsyncFunctionDef(name, body=body):
+                self._visit(body, {name})
+            case _:
+                self.executed |= _words([statement]) - (_stored(statement) if self._is_start else set())
+                self.executed.add(ast.unparse(statement))
+        return set(), False
+
+    def _rules_out(self, test: ast.expr, wanted: bool) -> bool:
+        # Without a restart, the disk is empty at the start.
+        needs_restart = self._is_start and not self._tracer.has_restarts and "disk" in _words([test])
+        return needs_restart or self._switches.rules_out(test, wanted)
+
+
+def _lines(statement: ast.stmt) -> range:
+    return range(statement.lineno, (statement.end_lineno or statement.lineno) + 1)
+
+
+def _stored(root: ast.AST) -> set[str]:
+    return {node.attr for node in ast.walk(root) if isinstance(node, ast.Attribute) and isinstance(node.ctx, ast.Store)}
+
+
+def _effects(roots: Sequence[ast.AST]) -> set[str]:
+    """Return the words for what some code may cause: the methods that it calls, what it passes, and what it assigns."""
+    words = set[str]().union(*map(_stored, roots))
+    for node in (node for root in roots for node in ast.walk(root)):
+        if isinstance(node, ast.Call | ast.Return | ast.Assign):
+            words |= {word for word in _words([node]) if word[:1].isupper()}
+            words |= {
+                part.value for part in ast.walk(node) if isinstance(part, ast.Constant) and isinstance(part.value, str)
+            }
+        if isinstance(node, ast.Call) and isinstance(node.func, ast.Attribute):
+            words.add(node.func.attr)
+    return words
+
+
+def _words(roots: Iterable[ast.AST]) -> set[str]:
+    """Return the attributes, capitalized names and strings in some code: what names methods, messages and timers."""
+    words: set[str] = set()
+    for node in (node for root in roots for node in ast.walk(root)):
+        match node:
+            case ast.Attribute(attr=word) | ast.Constant(str(word)):
+                words.add(word)
+            case ast.Name(word) if word[0].isupper():
+                words.add(word)
+    return words
