@@ -11,17 +11,16 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 from functools import cached_property
 from itertools import product
-from typing import Any
 
 import z3
 
 from conclave.every_n.invariants.goals import claim_of
 from conclave.every_n.invariants.patterns import patterned
 from conclave.every_n.termination.measures import Measure, made_up
+from conclave.every_n.translation.arguments import constants_of
 from conclave.every_n.translation.evidence import Claim
 from conclave.every_n.translation.execution import Execution
-from conclave.every_n.translation.records import Fields
-from conclave.every_n.translation.signature import FALSE, TRUE, Term, is_term
+from conclave.every_n.translation.signature import FALSE, TRUE, Term
 from conclave.every_n.translation.steps import Rules, Step
 from conclave.every_n.validation.refinement import Ends
 from conclave.language.endings import ending, fulfilled, steps_that_end
@@ -126,7 +125,7 @@ class Endings:
 
     def _at_hand(self, step: Step) -> Iterator[Term]:
         """That no measure falls for the nodes which a step speaks of: solvers need not look for these."""
-        arguments = [_parts(one) for one in step.arguments]
+        arguments = [constants_of(one) for one in step.arguments]
         terms = [part for parts in arguments for part in parts]
         kinds = self._rules.vocabulary.kinds
         node = self._rules.vocabulary.kind_of_nodes
@@ -154,7 +153,7 @@ class Endings:
             return False
         if rule.function is tick:
             return True
-        known = {str(part) for one in step.arguments for part in _parts(one)}
+        known = {str(part) for one in step.arguments for part in constants_of(one)}
         hangs = rule.may_hang and self._model.parameters.get("hangs", 0) != 0
         return {str(one) for one in made_up(step.guard)} <= known and not hangs and self._takes_first(rule, step)
 
@@ -168,7 +167,7 @@ class Endings:
         solver = z3.SimpleSolver()
         solver.set("rlimit", EFFORT)
         solver.add(variable.kind.holds(first), variable.leaves[0](source, target, *parts) > 0, step.guard)
-        solver.add(z3.Not(z3.substitute(step.guard, *zip(_parts(message), parts, strict=True))))
+        solver.add(z3.Not(z3.substitute(step.guard, *zip(constants_of(message), parts, strict=True))))
         return bool(check(solver) == z3.unsat)
 
     def _impossible(self, step: Step) -> Term:
@@ -178,10 +177,10 @@ class Endings:
         """
         if self._declared[step.name].function is tick:
             return z3.Not(step.demands[0][0])
-        constants = {str(one): one for one in made_up(step.guard)}
+        constants = {str(one): one for one in made_up(step.narrow_guard)}
         if not constants:
-            return z3.Not(step.guard)
-        return patterned(z3.ForAll([*constants.values()], z3.Not(step.guard)))
+            return z3.Not(step.narrow_guard)
+        return patterned(z3.ForAll([*constants.values()], z3.Not(step.narrow_guard)))
 
     def _said(self, of: Normal) -> Term:
         """What a formula about one state says."""
@@ -217,8 +216,3 @@ class AtRest(Endings):
     @property
     def questions(self) -> Iterator[Question]:
         yield self.at_the_end
-
-
-def _parts(argument: Any) -> Sequence[Term]:
-    """The constants that stand for the value of a parameter; none for one that cannot be translated."""
-    return argument.parts if isinstance(argument, Fields) else (argument,) if is_term(argument) else ()

@@ -48,7 +48,7 @@ def vocabulary_of(model: Model, counts_messages: bool = False) -> Vocabulary:
     return found
 
 
-def _depends_on_n(execution: Execution, argument: Any) -> bool:
+def depends_on_n(execution: Execution, argument: Any) -> bool:
     """Whether an argument of a declaration may be another for another n."""
     found = declared_value(execution, argument)
     return isinstance(found, Initial) or (is_term(found) and not z3.is_int_value(z3.simplify(found)))
@@ -61,7 +61,7 @@ def _of_parties(vocabulary: Vocabulary, model: Model) -> dict[str, Domain[Any]]:
     execution = Execution(vocabulary)
     first = end = execution.kind(vocabulary.cls.Node).high
     for party in model.declared_parties.values():
-        if _depends_on_n(execution, party.crashes) or _depends_on_n(execution, party.restarts):
+        if depends_on_n(execution, party.crashes) or depends_on_n(execution, party.restarts):
             problem = (
                 f"how often {party.title} may crash or restart depends on n, which cannot be translated for every n"
             )
@@ -102,7 +102,7 @@ def variable_of(execution: Execution, name: str, declared: Domain[Any]) -> Varia
     whole = declared
     if isinstance(declared, Network):
         for fault in (declared.order, declared.losses, declared.duplicates):
-            if _depends_on_n(execution, fault):
+            if depends_on_n(execution, fault):
                 problem = f"what the links of {name.removeprefix('self.')} may do wrong depends on n, which"
                 raise ModelMistake(f"{problem} cannot be translated for every n", REMEDY, declared.position)
         (node, ends), kind = _ends_of(execution, declared), execution.kind(declared.carries)

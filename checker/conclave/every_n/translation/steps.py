@@ -14,6 +14,7 @@ import z3
 from conclave import language
 from conclave.base.errors import ConclaveError, ModelMistake, Position
 from conclave.every_n.translation import majorities
+from conclave.every_n.translation.arguments import narrowed
 from conclave.every_n.translation.calls import is_up, of_model
 from conclave.every_n.translation.changes import Round, Write, mentions, value_after
 from conclave.every_n.translation.declarations import UNTOLD, start_of, vocabulary_of
@@ -24,6 +25,7 @@ from conclave.every_n.translation.kinds import declared_value
 from conclave.every_n.translation.places import REMEDY, SELF, ForEach, Untranslatable
 from conclave.every_n.translation.signature import (
     COPIES,
+    FALSE,
     TRUE,
     Leaf,
     N,
@@ -39,6 +41,7 @@ from conclave.every_n.translation.signature import (
 )
 from conclave.every_n.translation.timing import run_down, timers_run
 from conclave.every_n.translation.vocabulary import Variable, Vocabulary
+from conclave.language.bound_rules import RuleParameter
 from conclave.language.domains import Permutations, Uniform
 from conclave.language.fault_bounds import bound_of
 from conclave.language.marks import mark_of
@@ -57,7 +60,7 @@ class Step:
 
     arguments: what stands for the values of its parameters; a mistake for one that cannot be translated. is_first:
     nothing is known of the state before it. is_impossible: its guard is never true. demands: what the guard
-    consists of, and where that is said.
+    consists of, and where that is said. narrow_guard: the guard for those arguments alone that the rule really takes.
     """
 
     name: str
@@ -69,6 +72,7 @@ class Step:
     is_impossible: bool = False
     demands: Sequence[tuple[Term, Position | None]] = ()
     branches: Sequence[Branch] = ()
+    narrow_guard: Term = FALSE
 
     def changes(self, formula: Term) -> bool:
         """Whether the step writes anything that a formula speaks of."""
@@ -192,7 +196,7 @@ def _held_back(step: Step, steps: Sequence[Step], model: Model) -> Step:
     """
     holding = {one.name for one in model.rules if one.timing is Timing.PROMPT and not _takes_turns(model, one)}
     conditions = []
-    for guard in (one.guard for one in steps if one.name in holding):
+    for guard in (one.narrow_guard for one in steps if one.name in holding):
         if not any(map(is_any, within(guard))):
             free = {one.get_id(): one for one in within(guard) if z3.is_const(one) and "!" in one.decl().name()}
             conditions.append(z3.ForAll([*free.values()], z3.Not(guard)) if free else z3.Not(guard))
@@ -233,6 +237,7 @@ def step_of(vocabulary: Vocabulary, rule: Rule, leaves: Mapping[str, Leaf]) -> S
     """A rule; the constants in it stand for its parameters, and for all that nobody knows."""
     execution = Execution(vocabulary)
     arguments: list[Any] = []
+    choices: list[tuple[RuleParameter, Any, Any]] = []
     if rule.network is not None:
         variable = vocabulary.attribute(rule.network)
         (net,), kinds = variable.leaves, (variable.leaves[0].keys[0],) * 2 + (variable.kind,)
@@ -257,6 +262,7 @@ def step_of(vocabulary: Vocabulary, rule: Rule, leaves: Mapping[str, Leaf]) -> S
         for one in rule.parameters:
             declared = _crashing(vocabulary, rule) if found is None else found[1].parameters[one.name]
             arguments.append(_argument(execution, one.name, declared.of if isinstance(declared, Uniform) else declared))
+            choices.append((one, declared, arguments[-1]))
         if not execution.is_over and rule.actor is not None and (rule.acts or rule.network is not None):
             execution.demand(is_up(execution, arguments[rule.actor]))
         if not execution.is_over and rule.acts and vocabulary.attribute("is_paused") is not None:
@@ -267,7 +273,10 @@ def step_of(vocabulary: Vocabulary, rule: Rule, leaves: Mapping[str, Leaf]) -> S
             _perform(execution, rule, arguments)
     step = Step(rule.name, execution.enabled, dict(execution.writes), leaves, arguments)
     branches = (*execution.branches, Branch(execution.enabled, rule.position, rule.name))
-    return replace(step, demands=tuple(execution.demands), branches=branches)
+    narrow_guard = step.guard
+    for choice in choices:
+        narrow_guard = narrowed(execution, narrow_guard, *choice)
+    return replace(step, demands=tuple(execution.demands), branches=branches, narrow_guard=narrow_guard)
 
 
 def _receives(execution: Execution, name: str, target: Term) -> Term:
