@@ -52,9 +52,7 @@ def test_all_reachable_states(name: str) -> None:
 
 
 @pytest.mark.parametrize("name", ["elapsing", "standing", "ring"])
-def test_some_reachable_states(name: str, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(sampling, "WALKERS", 20)
-    monkeypatch.setattr(sampling, "WALK", 12)
+def test_some_reachable_states(name: str) -> None:
     system = compile_model(MODELS[name])
     batches = Batches(system)
     sample = Sample(batches, 8, Limits())
@@ -65,7 +63,7 @@ def test_some_reachable_states(name: str, monkeypatch: pytest.MonkeyPatch) -> No
     assert all(row in sample for row in sample.rows)
 
 
-def test_a_walk_where_nothing_can_happen() -> None:
+def test_a_model_in_which_no_step_is_enabled() -> None:
     """More initial states than are wanted, and no rule."""
     system = compile_model(Motionless())
     sample = Sample(Batches(system), 5, Limits())
@@ -80,20 +78,8 @@ def test_initial_states_are_drawn_from_those_of_the_model(name: str, monkeypatch
     monkeypatch.setattr(sampling, "MOST_INITIAL", 0)
     assert not len(Sample(batches, 0, Limits()))
     monkeypatch.setattr(sampling, "MOST_INITIAL", min(5, len(every) - 1))
-    monkeypatch.setattr(sampling, "WALK", 0)
     drawn = {batches.cells(row) for row in Sample(batches, 0, Limits()).rows}
     assert drawn <= every
-
-
-def test_what_turns_out_to_be_reachable_is_followed() -> None:
-    system = compile_model(MODELS["ring"])
-    batches, reached = Batches(system), explore(system)
-    sample = Sample(batches, 1, Limits())
-    known = {batches.cells(row) for row in sample.rows}
-    other = next(cells for cells in reached.distance if cells not in known)
-    sample.extend(batches.rows([other]), 10_000)
-    later = {b for a, b in reached.edges if a == other}
-    assert {other, *later} <= {batches.cells(row) for row in sample.rows} <= set(reached.distance)
 
 
 @given(random=random_models())

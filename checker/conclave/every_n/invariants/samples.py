@@ -48,7 +48,7 @@ def samples(model: Model, rules: Rules, nodes: int, with_faults: bool = False) -
             yield _runs(that_counts_on(small), rules)
             continue
         batches = Batches(compile_model(small, []))
-        sample = Sample(batches, MOST, Limits(), walks=False)
+        sample = Sample(batches, MOST, Limits())
         rows = sample.rows[:: 1 + len(sample) // WALKERS]
         for _ in range(0 if sample.complete else WALK):  # states that are farther away
             rows, _ = sample.random_step(rows)
@@ -59,7 +59,7 @@ def samples(model: Model, rules: Rules, nodes: int, with_faults: bool = False) -
 def _runs(model: Model, rules: Rules) -> Tables:
     """States of whole runs, which tell what was true in earlier ones."""
     batches = Batches(compile_model(model, []))
-    sample = Sample(batches, 1, Limits(), walks=False)
+    sample = Sample(batches, 1, Limits())
     rows = sample.initial[np.arange(RUNS) % len(sample.initial)]
     found, last = [rows], np.arange(RUNS)
     before = [last]

@@ -16,7 +16,7 @@ from conclave.compiler.system import count_initial
 from conclave.language import types
 from conclave.language.model import InitialKind, InitialValues, State
 from conclave.language.rules import RuleKind
-from conclave.language.types import FifoLeaf, Plain, Type
+from conclave.language.types import Plain, Type
 from conclave.smt.batch import Batches, Rows
 from conclave.smt.limits import Limits
 
@@ -26,18 +26,15 @@ AT_ONCE = 4096
 """States whose successors are found in one go."""
 RARENESS = 10
 """So much rarer than other steps are faults in random walks."""
-WALKERS = 1000
-WALK = 150
-"""Random walks: how many at a time, and steps of each."""
 
 
 class Sample:
     """Different reachable states as ``rows``; ``complete`` if they are all.
 
-    Breadth first up to about ``most`` states, then, if there are more, as many again by random walks (``walks``).
+    They are found breadth first, up to about ``most`` states.
     """
 
-    def __init__(self, batches: Batches, most: int, limits: Limits, seed: int = 0, walks: bool = True) -> None:
+    def __init__(self, batches: Batches, most: int, limits: Limits, seed: int = 0) -> None:
         self.batches = batches
         self.complete = False
         self._limits = limits
@@ -48,8 +45,6 @@ class Sample:
         self._blocks: list[Rows] = []
         self.initial = self._initial_rows()
         self._explore(self.add(self.initial), most)
-        if walks and not self.complete:
-            self._walk(2 * most)
 
     @property
     def rows(self) -> Rows:
@@ -77,19 +72,6 @@ class Sample:
         self._blocks.append(new)
         return new
 
-    def longest(self) -> dict[int, int]:
-        """By cell, how long each queue gets in the states seen; at least 1."""
-        cells = self.batches.system.cells
-        return {
-            number: max(1, int(self.rows[:, columns.start].max()))
-            for number, columns in self.batches.columns.items()
-            if isinstance(cells[number].leaf, FifoLeaf)
-        }
-
-    def extend(self, rows: Rows, most: int) -> None:
-        """Take up states that have turned out to be reachable, and about ``most`` that can be reached from them."""
-        self._explore(self.add(rows), len(self) + most)
-
     def _explore(self, level: Rows, most: int) -> None:
         while len(level) and len(self) < most:
             found = [level[:0]]
@@ -108,21 +90,6 @@ class Sample:
             if len(able):
                 found.append(self.batches.after(instance, able))
         return np.concatenate(found)
-
-    def _walk(self, most: int) -> None:
-        for _ in range(100):
-            if len(self) >= most:
-                return
-            before = len(self)
-            rows = self.initial[self._random.integers(len(self.initial), size=WALKERS)]
-            for _ in range(WALK):
-                self._limits.check_time()
-                rows, _ = self.random_step(rows)
-                self.add(rows)
-                if not len(rows) or len(self) >= most:
-                    break
-            if len(self) - before < WALKERS // 100:
-                return
 
     def random_step(self, rows: Rows) -> tuple[Rows, NDArray[np.bool_]]:
         """One step of each walker; those that have none drop out. Also told is who goes on."""
