@@ -68,10 +68,10 @@ def run(chosen: argparse.Namespace) -> int:
             else:
                 changes.append(one)
                 print(change_text(one), flush=True)
-    if not changes and not others:
-        print("no model and no suite has changed in this folder and below")
-    if chosen.summary:
-        write_file(chosen.summary, change_markdown(changes, others))
+        if not changes and not others:
+            print("no model and no suite has changed in this folder and below")
+        if chosen.summary:
+            write_file(chosen.summary, change_markdown(changes, others))
     same = sum(one.is_none for one in changes)
     unknown = sum(one.is_unknown for one in changes)
     if len(changes) > 1:
@@ -125,7 +125,8 @@ def _is_sound(version: Version, parameters: dict[str, Any]) -> bool:
 
     try:
         model = version.bound(parameters)
-        compile_model(model, list(Request(model).chosen.states))
+        with version.entered():
+            compile_model(model, list(Request(model).chosen.states))
     except ConclaveError:
         return False
     return True
@@ -152,7 +153,8 @@ def _between(
             continue
         is_compared = True
         shown = after.title.removeprefix(new.name).strip()
-        yield change(": ".join(filter(None, (pair, title or shown))), before, after, chosen.seen.split(","))
+        heading = ": ".join(filter(None, (pair, title or shown)))
+        yield change(heading, before, after, chosen.seen.split(","), old.entered, new.entered)
         if deadline.is_interrupted:
             raise KeyboardInterrupt
     if not is_compared:

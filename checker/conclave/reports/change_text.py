@@ -10,6 +10,7 @@ from textwrap import indent
 from conclave.base.numerals import plural
 from conclave.checking.comparing.change import VersionChange
 from conclave.checking.comparing.changed_models import NotCompared
+from conclave.checking.comparing.difference import Tree
 from conclave.reports.outputs.summary import fenced
 from conclave.reports.sequence.text import diagram_text
 from conclave.runs.trace import Trace
@@ -60,22 +61,23 @@ def _parts(change: VersionChange) -> Iterator[str]:
     found = change.difference
     if found.unknown:
         yield f"    whether each can do all that the other can is unknown: {found.unknown}"
-    for parting, which in ((found.only_old, "old"), (found.only_new, "new")):
+    for parting, which, in_tree in ((found.only_old, "old", change.in_old), (found.only_new, "new", change.in_new)):
         if parting is not None:
             run = "the run below, at whose end" if len(parting.trace) else "an initial state that differs:"
             yield f"\n  Possible only in the {which} version: {run} {parting.last}"
-            yield _drawn(parting.trace)
+            yield _drawn(parting.trace, in_tree)
     broken: dict[str, list[str]] = {}
     for name, before, after in change.verdicts():
         if after is not None and after.trace is not None and (before is None or before.outcome is Outcome.HOLDS):
-            broken.setdefault(_drawn(after.trace), []).append(name)
+            broken.setdefault(_drawn(after.trace, change.in_new), []).append(name)
     for drawn, names in broken.items():
         yield f"\n  {listed(names)} {'is' if len(names) == 1 else 'are'} violated in the new version:"
         yield drawn
 
 
-def _drawn(trace: Trace) -> str:
-    return diagram_text(replace(trace, remark=""), WIDTH)
+def _drawn(trace: Trace, in_tree: Tree) -> str:
+    with in_tree():  # a diagram asks the model who leads
+        return diagram_text(replace(trace, remark=""), WIDTH)
 
 
 def _words(verdict: Verdict | None) -> str:

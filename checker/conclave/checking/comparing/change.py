@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 
-from conclave.checking.comparing.difference import BehaviorDifference, difference
+from conclave.checking.comparing.difference import BehaviorDifference, Tree, difference
 from conclave.checking.engine import ask
 from conclave.checking.simplify_counterexample import retold
 from conclave.runs.request import Request
@@ -14,12 +14,14 @@ from conclave.runs.verdict import Outcome, Run, Verdict
 
 @dataclass(frozen=True)
 class VersionChange:
-    """Two versions in one configuration, checked and compared."""
+    """Two versions in one configuration, checked and compared. Each one's traces are to be read in its tree."""
 
     title: str
     old: Run
     new: Run
     difference: BehaviorDifference
+    in_old: Tree
+    in_new: Tree
 
     @property
     def is_none(self) -> bool:
@@ -59,9 +61,13 @@ def _essence(verdict: Verdict) -> tuple[Outcome, int | None, bool]:
     return verdict.outcome, length, verdict.vacuous is not None
 
 
-def change(title: str, old: Request, new: Request, seen: Sequence[str]) -> VersionChange:
+def change(title: str, old: Request, new: Request, seen: Sequence[str], in_old: Tree, in_new: Tree) -> VersionChange:
     """Check two versions and compare them. seen: what counts as seen. Raises as ``difference`` does."""
-    options = {"exhaustive": True, "bounds": True}
-    before, after = (ask(replace(one, options=options)) for one in (old, new))
+    before, after = _checked(old, in_old), _checked(new, in_new)
     old, new = replace(old, model=before.model), replace(new, model=after.model)  # with the sizes that were found
-    return VersionChange(title, retold(before), retold(after), difference(old, new, seen))
+    return VersionChange(title, before, after, difference(old, new, seen, in_old, in_new), in_old, in_new)
+
+
+def _checked(request: Request, in_tree: Tree) -> Run:
+    with in_tree():
+        return retold(ask(replace(request, options={"exhaustive": True, "bounds": True})))

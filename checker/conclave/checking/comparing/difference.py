@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
+from contextlib import AbstractContextManager, nullcontext
 from dataclasses import dataclass
 from itertools import groupby, pairwise
 
@@ -19,6 +20,7 @@ from conclave.checking.comparing.observations import (
     Names,
     columns_of,
     seen_of,
+    titles_asked,
     told,
 )
 from conclave.checking.comparing.trace_inclusion import run_of_one_only
@@ -29,6 +31,9 @@ from conclave.runs.trace import Trace
 from conclave.search.exploration import explore
 
 SEEN = (MESSAGES, PROPERTIES)
+
+Tree = Callable[[], AbstractContextManager[None]]
+"""Enters the tree of files that a version belongs to; see ``Version.entered``."""
 
 
 @dataclass(frozen=True)
@@ -59,7 +64,7 @@ class BehaviorDifference:
 class _Version:
     """A version with all its states and steps."""
 
-    def __init__(self, request: Request, other: Request, what: Sequence[str], names: Names) -> None:
+    def __init__(self, request: Request, shared: set[str], what: Sequence[str], names: Names) -> None:
         exploration = explore(request)
         if not exploration.is_complete:
             if exploration.search.error_state >= 0:
@@ -67,7 +72,7 @@ class _Version:
             raise GaveUp(f"{request.name} has too many states for the time and memory given")
         self.runs = RunGraph(exploration)
         graph = self.runs.graph
-        self._columns, self._names = list(columns_of(self.runs, what, names, other.model)), names
+        self._columns, self._names = list(columns_of(self.runs, what, names, shared)), names
         self.behavior = Behavior(
             np.asarray(graph.offsets, np.int64),
             np.asarray(graph.targets, np.int64),
@@ -118,7 +123,9 @@ class _Version:
         return {title: int(values[state]) for title, values in self._columns}
 
 
-def difference(old: Request, new: Request, what: Sequence[str] = SEEN) -> BehaviorDifference:
+def difference(
+    old: Request, new: Request, what: Sequence[str] = SEEN, in_old: Tree = nullcontext, in_new: Tree = nullcontext
+) -> BehaviorDifference:
     """What each of two versions can do that the other cannot.
 
     Their parameters should be the same. what: what is seen, see ``observations.py``. Raises ``ModelMistake`` and
@@ -127,10 +134,19 @@ def difference(old: Request, new: Request, what: Sequence[str] = SEEN) -> Behavi
     names = Names()
     try:
         with until(old.deadline):
-            one, other = _Version(old, new, what, names), _Version(new, old, what, names)
+            with in_new():
+                asked_by_new = titles_asked(new.model)
+            with in_old():
+                shared = asked_by_new & titles_asked(old.model)
+                one = _Version(old, shared, what, names)
+            with in_new():
+                other = _Version(new, shared, what, names)
             classes, others = classes_of(one.behavior, other.behavior)
             only_old = run_of_one_only(one.behavior, other.behavior, classes, others)
             only_new = run_of_one_only(other.behavior, one.behavior, others, classes)
     except (GaveUp, MemoryError, ModelFault) as problem:
         return BehaviorDifference(unknown=str(problem))
-    return BehaviorDifference(one.parting(only_old, other), other.parting(only_new, one))
+    with in_old():
+        old_run = one.parting(only_old, other)
+    with in_new():
+        return BehaviorDifference(old_run, other.parting(only_new, one))

@@ -33,6 +33,7 @@ Column = tuple[str, NDArray[np.int64]]
 
 STUCK, QUIET = "nothing more can happen", "only faults can still happen"
 """Where runs may end."""
+_ENABLED = "{} is possible"
 
 NOTHING = False
 """What is not the case, and a link without messages: as if the other version had no such thing at all."""
@@ -121,10 +122,16 @@ def asked_by(model: Model) -> tuple[dict[str, Atom], set[str]]:
     return atoms, steps
 
 
-def columns_of(runs: RunGraph, what: Sequence[str], names: Names, other: Model) -> Iterator[Column]:
+def titles_asked(model: Model) -> set[str]:
+    """The titles of the columns that the model's own temporal properties give rise to."""
+    atoms, steps = asked_by(model)
+    return {*atoms, *map(_ENABLED.format, steps)}
+
+
+def columns_of(runs: RunGraph, what: Sequence[str], names: Names, shared: set[str]) -> Iterator[Column]:
     """Everything that is seen. what: ``messages``, ``properties``, and variables of the model.
 
-    other: the other version. Of what temporal properties ask, only that counts which those of both versions ask.
+    shared: the ``titles_asked`` of both versions. Of what temporal properties ask, only these count.
     """
     exploration = runs.exploration
     model, words = exploration.model, words_of(exploration)
@@ -135,7 +142,7 @@ def columns_of(runs: RunGraph, what: Sequence[str], names: Names, other: Model) 
             f"{type(model).__name__} has no variable {', '.join(sorted(unknown))}; what may be seen: {listed}"
         )
     if PROPERTIES in what:
-        yield from _properties(runs, names, other)
+        yield from _properties(runs, names, shared)
         yield from _endings(runs, names)
     for name, (of, cells) in exploration.system.places.items():
         if name in model.networks and MESSAGES in what:
@@ -147,17 +154,17 @@ def columns_of(runs: RunGraph, what: Sequence[str], names: Names, other: Model) 
             yield name, _values(exploration, words, of, cells, names)
 
 
-def _properties(runs: RunGraph, names: Names, other: Model) -> Iterator[Column]:
+def _properties(runs: RunGraph, names: Names, shared: set[str]) -> Iterator[Column]:
     """What properties see: which invariants fail, what temporal properties ask, and of an election who leads whom.
 
     Raises ``ModelFault`` where that cannot be told.
     """
     model = runs.exploration.model
     invariants = [Atom(name, getattr(type(model), name)) for name in model.invariant_names]
-    (asked, steps), (asked_there, steps_there) = asked_by(model), asked_by(other)
+    asked, steps = asked_by(model)
     atoms = [
         *(_view(model) if isinstance(model, Election) else ()),
-        *(asked[name] for name in asked if name in asked_there),
+        *(asked[name] for name in asked if name in shared),
     ]
     runs.evaluate([*atoms, *invariants])
     for atom in (*atoms, *invariants):
@@ -169,10 +176,10 @@ def _properties(runs: RunGraph, names: Names, other: Model) -> Iterator[Column]:
     for atom in invariants:
         yield f"{atom.name} is violated", np.where(runs.values(atom).holds, 0, names.of(True))
     graph = runs.graph
-    for name in sorted(steps & steps_there):
+    for name in sorted(name for name in steps if _ENABLED.format(name) in shared):
         places = np.searchsorted(graph.offsets, np.flatnonzero(runs.named(name)[graph.labels]), side="right") - 1
         is_enabled = np.bincount(places, minlength=graph.states) > 0
-        yield f"{name} is possible", np.where(is_enabled, names.of(True), 0)
+        yield _ENABLED.format(name), np.where(is_enabled, names.of(True), 0)
 
 
 def _endings(runs: RunGraph, names: Names) -> Iterator[Column]:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import contextlib
 import inspect
+import os
 import re
 import sys
 from collections.abc import Iterator, Sequence
@@ -14,6 +15,7 @@ from tempfile import TemporaryDirectory
 from types import ModuleType
 
 from conclave.base.errors import ModelMistake, UsageError
+from conclave.base.sent_files import PACKAGE
 from conclave.checking.comparing.repository import root_of_repository, unpack
 from conclave.checking.dependencies import is_of_the_checker
 from conclave.checking.sibling_modules import FromSource, forget_neighbors_in, is_library
@@ -45,7 +47,9 @@ class OldTree:
         path, finder = sys.path[:], _Finder(self)
         working = self.place_of(Path()) or self.folder
         working.mkdir(parents=True, exist_ok=True)
-        sys.path[:] = [str(self.place_of(entry) or entry) for entry in path]
+        # Child processes inherit the path, and must import this Conclave even if the repository holds an older one.
+        own = [entry for entry in path if self.place_of(entry) and Path(entry).resolve() == PACKAGE.resolve().parent]
+        sys.path[:] = [*map(os.path.abspath, own), *(str(self.place_of(entry) or entry) for entry in path)]
         sys.meta_path.insert(0, finder)
         try:
             with contextlib.chdir(working):

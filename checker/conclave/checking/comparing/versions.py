@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
-from contextlib import contextmanager, nullcontext
+from contextlib import AbstractContextManager, contextmanager, nullcontext
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
@@ -23,10 +23,14 @@ class Version:
     model: type[Model]
     tree: OldTree | None = None
 
+    def entered(self) -> AbstractContextManager[None]:
+        """The context for all that evaluates the model: its code may read files and import modules at any time."""
+        return nullcontext() if self.tree is None else self.tree.entered()
+
     def bound(self, parameters: Sequence[str] | Mapping[str, Any]) -> Model:
         """The model with its parameters, as words or as in a suite; raises ``UsageError`` if it lacks them."""
         try:
-            with nullcontext() if self.tree is None else self.tree.entered():
+            with self.entered():
                 if isinstance(parameters, Mapping):
                     return bind(self.model, parameters_of_table(self.model, parameters))
                 return bind(self.model, parse_parameters(self.model, parameters))
