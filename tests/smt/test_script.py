@@ -1,0 +1,36 @@
+"""Scripts are read as they are written, and no assertion is read into another question or lost."""
+
+from __future__ import annotations
+
+from random import Random
+
+import pytest
+
+from conclave.smt.script import Obligation, ProofScript, echoed
+from conclave.smt.smtlib import NotSmtLib, commands
+from tests.random_cases import cases
+
+PREAMBLE = ["(set-logic QF_BV)", "(declare-const |assert ;)| Bool)", "(define-fun p () Bool\ntrue)"]
+PARTS = ["p", "|assert ;)|", "(not p)", "(and p ; (check-sat)\n p)", "p ; a comment\n"]
+
+
+def random_script(rng: Random) -> ProofScript:
+    names = ["".join(rng.choices('a "|;()', k=rng.randrange(6))) for _ in range(rng.randint(1, 4))]
+    return ProofScript(PREAMBLE, [Obligation(name, tuple(rng.choices(PARTS, k=rng.randint(1, 3)))) for name in names])
+
+
+def test_a_script_is_read_as_it_is_written() -> None:
+    for seed in range(cases(200)):
+        script = random_script(Random(seed))
+        expected = [Obligation(echoed(obligation.name), obligation.parts) for obligation in script.obligations]
+        assert ProofScript.read(script.text(["; a header"])) == ProofScript(PREAMBLE, expected)
+
+
+def test_an_assertion_that_is_cut_off_from_its_question_is_refused() -> None:
+    for seed in range(cases(200)):
+        rng = Random(seed)
+        script = [command for _, command in commands(random_script(rng).text())]
+        place = rng.choice([k for k, command in enumerate(script) if command == "(check-sat)"])
+        script[place] = rng.choice(["", "(pop 1)(push 1)(check-sat)", "(reset-assertions)(check-sat)"])
+        with pytest.raises(NotSmtLib):
+            ProofScript.read("\n".join(script))
