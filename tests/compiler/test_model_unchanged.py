@@ -6,7 +6,7 @@ from copy import copy
 
 import pytest
 
-from conclave import Election
+from conclave import Counter, Election, Map, Range, Var, check, invariant, rule, when
 from conclave.checking.find_model import find_model, shipped
 from conclave.compiler.compile import compile_model
 from conclave.language.counters import lowest_form
@@ -42,3 +42,35 @@ def test_only_the_model_of_the_system_ignores_the_terms_of_crashed_nodes():
         holder.alive[1] = False
         terms.append(lowest_form(holder)[place])
     assert terms == [(1, 0), (0, 0)]
+
+
+class Survivor(Election):
+    """After a crash, the other node raises its term four times. That needs the crashed node's term ignored."""
+
+    Term = Counter(spread=1)
+    term = Map(Election.Node, Term)
+    raised = Var(Range(5))
+
+    @rule(i=Election.Node)
+    def raise_term(self, i):
+        when(self.raised < 4 and not all(self.alive[j] for j in self.Node))
+        self.term[i] += 1
+        self.raised += 1
+
+    def is_leader(self, i):
+        return i == 0
+
+    def leader_of(self, i):
+        return 0
+
+    @invariant
+    def few_terms(self):
+        return self.raised < 4
+
+
+@pytest.mark.parametrize("engine", ["explorer", "bmc", "bdd", "simulate", "pdr"])
+def test_every_engine_replays_in_the_model_of_its_system(engine):
+    model = Survivor(n=2, crashes=1)
+    before = model.counting
+    assert len(check(model, properties="few terms", engine=engine).violated["few terms"].trace) == 5
+    assert model.counting == before
