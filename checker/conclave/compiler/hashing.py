@@ -74,7 +74,7 @@ def demand_one_hash(run: Evaluator, keys: Sequence[Any], node: Node) -> None:
     for key in cases:
         method = own_method(run, key, ["__hash__"])
         if method is not None and any(issubclass(cls, BUILT_IN) for cls in classes_of(run, key)):
-            if len({tuple(classes_of(run, case)) for case in cases}) > 1:
+            if len({classes_of(run, case) for case in cases}) > 1:
                 raise unsupported(run, method, node)
             return
 

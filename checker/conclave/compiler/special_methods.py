@@ -8,14 +8,27 @@ from __future__ import annotations
 
 import inspect
 import operator
-from collections.abc import Callable, Collection, Iterator, Sequence
+from collections.abc import Callable, Collection, Sequence
 from enum import Flag
 from types import FunctionType
 from typing import Any
 
 from conclave.compiler.conversion import SORT_IT
 from conclave.compiler.evaluator import Evaluator
-from conclave.compiler.symbolic_values import Box, Cases, Display, Opaque, Static, cases_of, describe, is_of, is_opaque
+from conclave.compiler.symbolic_values import (
+    Alias,
+    Box,
+    Cases,
+    Display,
+    Opaque,
+    Place,
+    Static,
+    Value,
+    cases_of,
+    describe,
+    is_of,
+    is_opaque,
+)
 from conclave.compiler.tabulation import is_listable, tabulated
 from conclave.frontend.core import Node
 from conclave.frontend.source import is_foreign
@@ -56,22 +69,22 @@ _OPERATIONS: dict[str, tuple[Callable[..., Any], tuple[tuple[str, ...], ...]]] =
 """For each operation, its function, and the special methods of each operand that Python may call for it."""
 
 
-def classes_of(run: Evaluator, thing: Any) -> Iterator[type]:
+def classes_of(run: Evaluator, thing: Any) -> tuple[type, ...]:
     """The classes other than Python's own of which something may be an instance."""
-    content = run.peek(thing)
-    if type(content) is Cases:
-        for case, _ in content.cases:
-            yield from classes_of(run, case)
-    elif type(content) is Opaque:
-        yield type(content.value)
-    elif type(content) is Display:
-        yield from [content.cls] if content.cls is not None and content.kind != "dict" else []
-    else:
-        declared = getattr(content, "type", None)
-        declared = declared.of if isinstance(declared, types.OptionalType) else declared
-        for variant in declared.variants if isinstance(declared, UnionType) else [declared]:
-            if isinstance(variant, ClassType | types.EnumType):
-                yield variant.cls if isinstance(variant, ClassType) else variant.of
+    content = run.peek(thing) if type(thing) is Box else thing
+    kind = type(content)
+    if kind in (Value, Place, Alias):
+        declared = content.type.of if type(content.type) is types.OptionalType else content.type
+        if type(declared) is UnionType:
+            return tuple(variant.cls for variant in declared.variants)
+        if type(declared) is ClassType:
+            return (declared.cls,)
+        return (declared.of,) if type(declared) is types.EnumType else ()
+    if kind is Display:
+        return () if content.cls is None or content.kind == "dict" else (content.cls,)
+    if kind is Cases:
+        return tuple(cls for case, _ in content.cases for cls in classes_of(run, case))
+    return (type(content.value),) if kind is Opaque else ()
 
 
 def own_method(run: Evaluator, thing: Any, names: Collection[str]) -> str | None:
@@ -107,6 +120,11 @@ def dispatch(run: Evaluator, operation: str, operands: Sequence[Any], node: Node
 
     again: performs the same operation on other operands.
     """
+    for operand in operands:
+        if classes_of(run, operand):
+            break
+    else:  # as most are
+        return None
     function, names = _OPERATIONS[operation]
     methods = [own_method(run, operand, its) for operand, its in zip(operands, names, strict=True)]
     if not any(methods) and not any(its and is_opaque(one) for one, its in zip(operands, names, strict=True)):
@@ -141,11 +159,11 @@ def _may_accumulate(run: Evaluator, operation: str, operands: Sequence[Any]) -> 
 
 
 def _have_one_class(run: Evaluator, operands: Sequence[Any]) -> bool:
-    return len({tuple(classes_of(run, operand)) for operand in operands}) == 1
+    return len({classes_of(run, operand) for operand in operands}) == 1
 
 
 def _inlined(run: Evaluator, name: str, operands: Sequence[Any], node: Node) -> Any:
-    cls = next(classes_of(run, operands[0]))
+    cls = classes_of(run, operands[0])[0]
     method = inspect.getattr_static(cls, name, None)
     receiver = run.present(operands[0], "None as an operand", node)
     is_view = is_of(run.peek(receiver), ClassType)  # the interpreter's view of the state has no special methods

@@ -95,8 +95,9 @@ def beyond_fields(cls: Any) -> str | None:
     is_tuple = issubclass(cls, tuple)
     names = ["__post_init__", "__init__", "__eq__", "__lt__", "__bool__", "__len__", "__getattr__", "__getattribute__"]
     names += ["__class__", *([] if is_tuple else ["__new__"]), *([] if is_frozen(cls) else ["__setattr__"])]
+    own = _own_attributes.__wrapped__(cls)  # not cached: the file that declares the class may still add methods
     for name in names:
-        if name in own_attributes(cls):
+        if name in own:
             return name
     if type(cls).__call__ is not type.__call__:
         return f"the metaclass {type(cls).__name__}"
