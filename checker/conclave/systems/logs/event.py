@@ -119,10 +119,8 @@ class Fact:
 class Logs:
     """The logs of a system: for each node, by the name that they call it, its steps in order.
 
-    parameters: those of the model that can be told from the logs. quiet: the rules that leave no line where they only
-    send messages; None: those that no line names, except for receipts. silent: the rules that never leave a line, and
-    are taken as soon as they can be. complete: whether every step leaves a line or is inferred, so that none has to be
-    guessed.
+    parameters: those of the model that can be told from the logs. complete: whether every step leaves a line or is
+    inferred, so that none has to be guessed.
 
     facts: who led when. missing: members without a log. unread: lines that look like ones about elections, and cannot
     be read. about: how many lines are about elections, of ``total``. hint: why the logs do not tell enough, and what to
@@ -131,8 +129,6 @@ class Logs:
 
     nodes: Mapping[Any, list[Event]]
     parameters: Mapping[str, Any] = field(default_factory=dict)
-    quiet: tuple[str, ...] | None = None
-    silent: tuple[str, ...] = ()
     complete: bool = False
     facts: tuple[Fact, ...] = ()
     missing: tuple[str, ...] = ()

@@ -243,10 +243,7 @@ class Search:
         for outcome in self.told.of(before, event):
             assert outcome.state is not None
             more, after = self.unseen.settle(outcome.state) if moves else ([], outcome.state)
-            silent, after = self.unseen.keep_silent(after)
-            yield Point(
-                at, after, (*moves, *doubled, Move(before, outcome, event), *more, *silent), point, point.missing
-            )
+            yield Point(at, after, (*moves, *doubled, Move(before, outcome, event), *more), point, point.missing)
 
     def _heard(self, point: Point, at: tuple[int, ...], event: Event, state: State) -> Iterator[Point]:
         """The ways to explain an event where all that was ever said may arrive."""

@@ -9,7 +9,6 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from functools import partial
 from itertools import chain
-from typing import Any
 
 from conclave.language.bound_rules import Action
 from conclave.language.model import State
@@ -51,18 +50,11 @@ class Unseen:
         self.links = frozenset(k for k, name in enumerate(model.variables) if name in model.networks)
         self.faults = {rule.name for rule in model.rules if rule.name in shared or rule.timing is Timing.TICK}
         self.faults -= {"crash", "restart"}
-        quiet = logs.quiet
-        if quiet is None:
-            named = {event.step for log in self.logs for event in log}
-            own = [rule for rule in model.rules if rule.network is None and rule.name not in named]
-            quiet = tuple(rule.name for rule in own if rule.name not in shared)
-        self.quiet, self.silent = quiet, logs.silent
-        self.receipts = [rule for rule in model.rules if rule.kind is RuleKind.RECEIVE and rule.name in quiet]
+        named = {event.step for log in self.logs for event in log}
+        self.quiet = {rule.name for rule in model.rules if rule.network is None} - named - shared
+        """The rules that may leave no line if they only send messages."""
         self.doubles = [rule for rule in model.rules if rule.action is Action.DUPLICATE]
         self.losses = [rule for rule in model.rules if rule.action is Action.LOSE]
-        self.initial = next(model.initial_states())
-        self._quiet: dict[Message, bool] = {}
-        """Whether a message is taken without a line."""
         self._last: dict[Message, int] = {}
         """The last line that may speak of a message."""
         carried = [links.carries for links in model.networks.values()]
@@ -110,7 +102,7 @@ class Unseen:
         ended = {names[log[-1].node] for log, done in zip(self.logs, at, strict=True) if log and done == len(log)}
         node = names[event.node]
         about = {node, node if event.sender is None else names[event.sender]}
-        for step in chain(self.told.own, self.told.interpreter.steps(state, self.receipts)):
+        for step in self.told.own:
             actor = self.told.actor(step)
             if step.rule == "crash":
                 is_near = faults and actor in ended
@@ -179,16 +171,6 @@ class Unseen:
         target, source, content = (one.value for one in step.arguments)
         return Message(network, source, target, content)
 
-    def keep_silent(self, state: State) -> Way:
-        """All that never leaves a line happens at once."""
-        made: list[Move] = []
-        for step in self.told.own:
-            if step.rule in self.silent:
-                for moves, after in self._take(state, step, self.environment):
-                    made += moves
-                    state = after
-        return made, state
-
     def settle(self, state: State) -> Way:
         """The environment mends what it can: links heal, and wrong suspicions are taken back."""
         made = []
@@ -206,7 +188,7 @@ class Unseen:
         if outcome is None or outcome.state is None or outcome.state == state:
             return
         changed = {k for k, (old, new) in enumerate(zip(state, outcome.state, strict=True)) if old != new}
-        if changed <= allowed or step.rule in ("crash", *self.silent):
+        if changed <= allowed or step.rule == "crash":
             yield [Move(state, outcome, None)], outcome.state
 
     def lose_unwanted(self, state: State, at: Sequence[int]) -> Way:
@@ -236,32 +218,4 @@ class Unseen:
             places = [place for key in keys for place in self._places[k].get(key, {}).values()]
             is_about = partial(self.told.is_message, source=message.source, carries=carries, content=message.content)
             self._last[message] = max((place for place in places if is_about(self.logs[k][place])), default=-1)
-        return self._last[message] >= at[k] or self._may_be_answered(message, at)
-
-    def _may_be_answered(self, message: Message, at: Sequence[int]) -> bool:
-        """Whether the message may be taken without a line, and a later line speak of the answer."""
-        names = self.told.names.nodes
-        k = next((k for k, log in enumerate(self.logs) if log and names[log[0].node] == message.source), None)
-        if k is None or not self._is_quietly_taken(message):
-            return False
-        return any(
-            event.sender is not None and names[event.sender] == message.target for event in self.logs[k][at[k] :]
-        )
-
-    def _is_quietly_taken(self, message: Message) -> bool:
-        """Whether it is a rule that may leave no line that takes such messages."""
-        if not self.receipts:
-            return False
-        if message not in self._quiet:
-            model = self.told.model
-            links = model.networks[message.network]
-            ends = links.node.index(message.source), links.node.index(message.target)
-            table: list[list[Any]] = [[() for _ in links.node] for _ in links.node]
-            table[ends[0]][ends[1]] = (message.content,)
-            state = tuple(
-                tuple(map(tuple, table)) if name == message.network else value
-                for name, value in zip(model.variables, self.initial, strict=True)
-            )
-            steps = self.told.interpreter.steps(state, self.receipts)
-            self._quiet[message] = any(self.told.perform(state, step) is not None for step in steps)
-        return self._quiet[message]
+        return self._last[message] >= at[k]
