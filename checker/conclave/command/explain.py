@@ -81,6 +81,7 @@ def run(chosen: argparse.Namespace) -> int:
         files,
         chosen.group,
         [one.__module__.rpartition(".")[2] for one in model.__mro__ if one.__module__.startswith("conclave.models.")],
+        given.get("n"),
     )
     found = follow(logs, explained) if chosen.follow else explained(logs.read())
     result = run_of(found, chosen.model)

@@ -69,7 +69,7 @@ def show_explanation(found: Explanation, run: Run, diagram: bool) -> None:
         print(f"  {mark(verdict.outcome)} the logs do not say enough to tell whether they are a run of the model:")
         for doubt in found.doubts:
             print(filled(doubt, "    - ", 6))
-        if found.is_explained and found.steps:
+        if found.is_explained and found.steps and not found.logs.is_size_unknown:
             print(f"    What they say is a run of the model: {verdict.scope}")
     elif found.is_explained:
         print(f"  {mark(verdict.outcome)} the logs are a run of the model: {verdict.scope}")
@@ -86,7 +86,7 @@ def show_explanation(found: Explanation, run: Run, diagram: bool) -> None:
         print(filled(note, "    ", 6))
     if found.breaches:
         _show_breaches(found.breaches)
-    else:
+    elif not found.logs.is_size_unknown:  # a model with too few nodes would give misleading reasons
         _show_stuck(found)
     if diagram:
         from conclave.reports.sequence.text import diagram_text
@@ -121,7 +121,12 @@ def _lead_rows(leads: Sequence[Lead], term: str) -> list[tuple[str, ...]]:
     for one in leads:
         until = "" if not one.line.time else "to the end" if one.seconds is None else _duration(one.seconds)
         gap = "" if one.gap is None or not one.line.time else _duration(one.gap)
-        rows.append((str(one.leader), str(one.term or ""), _when(one.line), until, gap, one.why))
+        since = f"before {_when(one.line)}" if one.is_implied else _when(one.line)
+        if one.end is not None:
+            until = f"until {_when(one.end)}"
+        elif one.is_implied:
+            until = ""
+        rows.append((str(one.leader), str(one.term or ""), since, until, gap, one.why))
     return rows
 
 

@@ -78,7 +78,7 @@ def patroni(term: int) -> list[str]:
         ("raft", etcd_voter, f"{B} 3 times 5 to 7 10:00:05 10:00:07 a refused (its log is newer)"),
         ("raft", nomad, "a 3 times 5 10:00:05 10:00:07 1 of 3 h2:4647 did not answer; lost the pre-vote"),
         ("raft", mongodb, "a 3 times 8 10:00:05 10:00:07 1 of 2 h2:27017 refused (candidate's data is staler)"),
-        ("sentinel", sentinel, f"a 3 times 5 to 7 10:00:05 10:00:07 1, needs 2 {S2} voted for {S2}"),
+        ("sentinel", sentinel, f"a 3 times 5 to 7 10:00:05 10:00:07 1 of 2 {S2} voted for {S2}"),
         ("zookeeper", zookeeper, "a once 10:00:05 1 of 3 2 and 3 did not answer"),
         ("patroni", patroni, "a never 10:00:05 10:00:07 is not the healthiest member"),
     ],

@@ -27,10 +27,14 @@ class Does(Enum):
     COUNT = "counts the vote of `other`; if that is for `its`, it must have heard that vote"
     MISS = "gets no vote from `other`, and tells `why`"
     FAIL = "does not win, or does not even become a candidate, and tells `why`"
+    QUIT = "ends its candidacy, if it has one, and tells `why`; `other` caused that"
     WIN = "wins, or finds that `other` has; with so many `votes`, if the line tells"
     LEAD = "begins to lead, which it only does after it has won"
     YIELD = "does not lead"
     FOLLOW = "names `other` as the leader"
+    RECALL = "names `other` as the leader in `term`, but may mean the leader of an earlier term"
+    IMPLY = "implies that `other`, or else itself, was elected earlier, at the latest in `term`; `why` it stops leading"
+    SIZE = "implies that there are at least `voters` members, or that `needed` votes are a majority"
     HOLD = "holds the lock at the time of the line; if `is_whole`, it has since its last such line"
     DROP = "may have lost the lock"
     DISSENT = "never sees the primary down that `other` replaces"
@@ -71,5 +75,7 @@ class Evidence:
     always: frozenset[Does] = frozenset()
     voters: tuple[str, ...] = ()
     is_one_cluster: bool = True
+    has_votes: bool = True
+    """Whether members vote. If they compete for a lock instead, the size of the cluster does not matter."""
     term: str = "term"
     """What the system calls a term."""

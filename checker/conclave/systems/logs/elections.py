@@ -52,6 +52,7 @@ class _Attempt:
     is_trial: bool = False
     has_won: bool = False
     is_open: bool = False
+    end: str = ""
     votes: int | None = None
     voters: int = 0
     needed: int = 0
@@ -90,6 +91,7 @@ def failures(evidence: Evidence) -> list[Failure]:
                 continue
             if winner is not None:
                 attempt.reasons.append(f"{winner} won {evidence.term} {attempt.term}")
+                attempt.end = ""
             elif attempt.is_open:
                 attempt.reasons.append("its log tells no result of the last attempt")
             rows.setdefault((node, bisect_right(times, attempt.line.time)), []).append(attempt)
@@ -112,7 +114,7 @@ def _own(node: str, acts: Sequence[Act]) -> Iterator[_Attempt]:
             _note(last, one)
             if one.does is Does.START:
                 last.reasons.append("was restarted")
-            if last.has_won or one.does in (Does.START, Does.FOLLOW, Does.FAIL):
+            if last.has_won or one.does in (Does.START, Does.FOLLOW, Does.FAIL, Does.QUIT):
                 last = None
     if last is not None:
         last.is_open = True
@@ -120,7 +122,10 @@ def _own(node: str, acts: Sequence[Act]) -> Iterator[_Attempt]:
 
 def _note(attempt: _Attempt, one: Act) -> None:
     """What a line of the candidate tells about its attempt."""
-    if one.does is Does.COUNT and attempt.votes is not None and not one.its:
+    if one.does is Does.COUNT and one.votes is not None:
+        attempt.refusals.pop(one.other or "", None)
+        attempt.votes = one.votes
+    elif one.does is Does.COUNT and attempt.votes is not None and not one.its:
         attempt.granted.add(one.other)
         attempt.refusals.pop(one.other or "", None)
         attempt.votes = len(attempt.granted)
@@ -131,6 +136,11 @@ def _note(attempt: _Attempt, one: Act) -> None:
     elif one.does is Does.FAIL:
         attempt.reasons.append(one.why)
         attempt.votes = attempt.votes if one.votes is None else one.votes
+    elif one.does is Does.QUIT:
+        when = one.line.clock[:12] or f"{one.line.file}:{one.line.number}"
+        attempt.end = f"the last attempt ended at {when}, when {one.why}"
+        if attempt.refusals.get(one.other or "") == SILENT:
+            del attempt.refusals[one.other or ""]
     elif one.does is Does.WIN:
         attempt.has_won = not one.is_trial
     if one.does in (Does.MISS, Does.FAIL, Does.WIN):
@@ -172,6 +182,7 @@ def _add_voters(evidence: Evidence, attempts: dict[str, list[_Attempt]]) -> None
 
 
 def _failure(attempts: Sequence[_Attempt]) -> Failure:
+    reasons = [*(reason for attempt in attempts for reason in attempt.reasons), attempts[-1].end]
     terms = [one.term for one in attempts if one.term is not None]
     refusals: dict[str, str] = {}
     for member, reason in (pair for one in attempts for pair in one.refusals.items()):
@@ -187,5 +198,5 @@ def _failure(attempts: Sequence[_Attempt]) -> Failure:
         max(one.voters for one in attempts),
         max(one.needed for one in attempts),
         refusals,
-        tuple(dict.fromkeys(reason for one in attempts for reason in one.reasons if reason)),
+        tuple(dict.fromkeys(filter(None, reasons))),
     )

@@ -113,6 +113,8 @@ class Fact:
     line: Line
     term: int = 0
     why: str = ""
+    is_implied: bool = False
+    """Whether the line only implies a leader that was elected at an unknown time before it."""
 
 
 @dataclass(frozen=True)
@@ -155,6 +157,10 @@ class Logs:
     """Whether the steps of the shipped model depend on the state of other nodes, so that wrong clocks matter."""
     term: str = "term"
     """What the terms of ``facts`` are called."""
+    older: Mapping[Line, str] = field(default_factory=dict)
+    """The ``unread`` lines that are intact, each with the version whose wording it has."""
+    is_size_unknown: bool = False
+    """Whether the logs have one member, and nothing shows that the cluster has no others."""
 
     @cached_property
     def joined(self) -> dict[Any, Line]:

@@ -25,12 +25,13 @@ from conclave.runs.replay import trace_step
 from conclave.runs.trace import Trace
 from conclave.runs.words import listed
 from conclave.systems.logs.elections import Failure, failures
-from conclave.systems.logs.event import Event, Line, Logs
+from conclave.systems.logs.event import HEARD, SEEN, Event, Line, Logs
 from conclave.systems.logs.fits import Names, check_event
+from conclave.systems.logs.format import UNREAD
 from conclave.systems.logs.hidden import hidden_by_ends
 from conclave.systems.logs.in_transit import with_messages
-from conclave.systems.logs.leaders import HEARSAY, Lead, hearsay, leads, told_by
-from conclave.systems.logs.rules import Breach, breaches, founded_anew
+from conclave.systems.logs.leaders import HEARSAY, Lead, hearsay, implied, leads, told_by
+from conclave.systems.logs.rules import Breach, breaches, disputed, founded_anew
 from conclave.systems.logs.search import Order, Point, Search
 from conclave.systems.logs.told_steps import Stuck, ToldSteps
 from conclave.systems.logs.unseen import Move
@@ -59,6 +60,15 @@ MOST_NAMED, LONGEST = 5, 100
 UNEXPLAINED = (
     "the model does not explain the line {place}, but no rule of the protocol is broken. Lines may be missing (try "
     "--missing 2), or the system does something that the model leaves out"
+)
+NO_STEP = "no line shows a step of an election, so there is nothing to check: give logs that cover an election"
+UNKNOWN_SIZE = (
+    "the lines name one member, and do not show the size of the cluster: add the logs of the other members, or give "
+    "n=1 if there are none"
+)
+DISPUTED = (
+    "{place} names {leader} as the leader of a term that {winner} won. The line may mean an earlier leader, but no "
+    "later line corrects it: add the rest of that log"
 )
 ANEW = "the cluster starts with empty or restored storage at {place}: give the logs before that line, or from there on"
 
@@ -102,12 +112,13 @@ class Explanation:
         """Who led when."""
         if self.logs.evidence is None:
             return leads(list(told_by(self.trace, self.told, self.names)))
-        found = leads([*self.logs.facts, *hearsay(self.logs.evidence, self.logs.facts)])
+        facts = [*self.logs.facts, *hearsay(self.logs.evidence, self.logs.facts)]
+        found = leads([*implied(self.logs.evidence, facts), *facts])
         if not self.logs.missing:
             return found
         # A member without a log may have led in a term that is left out.
         return [
-            one if one.term <= before + 1 or one.why == HEARSAY else replace(one, gap=None, why="")
+            one if one.term <= before + 1 or one.why == HEARSAY or one.is_implied else replace(one, gap=None, why="")
             for before, one in zip([1, *(one.term for one in found)], found, strict=False)
         ]
 
@@ -156,7 +167,7 @@ def explain(model: Model, logs: Logs, missing: int = 0) -> Explanation:
         elif evidence.is_one_cluster:
             quorum = model.parameters["quorum"] if logs.model == "raft" else 0
             broken = breaches(evidence, not logs.unread and not missing, quorum)
-    is_decided = bool(broken or logs.missing or logs.hint)
+    is_decided = bool(broken or logs.missing or logs.hint or logs.is_size_unknown)
     most = FEW_TRIED if is_decided else MOST_TRIED
     best: tuple[Search, Point, State] | None = None
     is_complete = True
@@ -181,7 +192,19 @@ def explain(model: Model, logs: Logs, missing: int = 0) -> Explanation:
     if is_shipped and found.stuck and not found.doubts:
         line = found.stuck[0].event.lines[0]
         return replace(found, doubts=(UNEXPLAINED.format(place=f"{line.file}:{line.number}"),))
+    if not found.stuck and not found.doubts:
+        return replace(found, doubts=tuple(islice(_unfounded(found), 1)))
     return found
+
+
+def _unfounded(explanation: Explanation) -> Iterator[str]:
+    """Yield the reasons why a run that explains all lines still does not show that the logs are right."""
+    logs = explanation.logs
+    no_election = (SEEN, HEARD) if logs.evidence is None else (SEEN, HEARD, "crash", "restart")
+    if all(event.step in no_election for log in logs.nodes.values() for event in log):
+        yield NO_STEP
+    for winner, act in disputed(logs.evidence) if logs.evidence else ():
+        yield DISPUTED.format(place=f"{act.line.file}:{act.line.number}", leader=act.other, winner=winner)
 
 
 def _with_real_numbers(model: Model, logs: Logs) -> Model:
@@ -298,13 +321,19 @@ def _gaps(told: ToldSteps, moves: list[Move]) -> Iterator[str]:
 
 def doubts(logs: Logs, stuck: Sequence[Stuck], is_complete: bool) -> Iterator[str]:
     """Why nothing can be said for sure, each reason with the remedy. Logs contradict a model only if there are none."""
-    if logs.unread:
-        named = "; ".join(f"{one.file}:{one.number}: {_shown(one)}" for one in logs.unread[:MOST_NAMED])
-        more = f"; and {len(logs.unread) - MOST_NAMED} more" if len(logs.unread) > MOST_NAMED else ""
-        yield (
-            f"{plural(len(logs.unread), 'line')} cannot be read: {named}{more}. "
-            "Correct what was changed or cut off there, or remove the line"
-        )
+    by_version: dict[str, list[Line]] = {}
+    for line in logs.unread:
+        by_version.setdefault(logs.older.get(line, ""), []).append(line)
+    for version, lines in by_version.items():
+        named = "; ".join(f"{line.file}:{line.number}: {_shown(line)}" for line in lines[:MOST_NAMED])
+        more = f"; and {len(lines) - MOST_NAMED} more" if len(lines) > MOST_NAMED else ""
+        count = plural(len(lines), "line")
+        if version:
+            yield f"{count} {'is' if len(lines) == 1 else 'are'} in the wording of {version}: {named}{more}"
+        else:
+            yield f"{count} cannot be read: {named}{more}. Such a line is {UNREAD}. Correct it, or remove it"
+    if logs.is_size_unknown:
+        yield UNKNOWN_SIZE
     if logs.missing:
         yield f"there is no log of {listed(logs.missing)}: add {'it' if len(logs.missing) == 1 else 'them'}"
     if logs.untold and stuck:

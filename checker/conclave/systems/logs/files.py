@@ -4,15 +4,16 @@ from __future__ import annotations
 
 from collections.abc import Callable, Collection, Sequence
 from dataclasses import dataclass, field, replace
-from itertools import pairwise
+from itertools import pairwise, product
 
 from conclave.base.errors import UsageError
 from conclave.runs.words import listed
 from conclave.systems.logs.acts import Does
 from conclave.systems.logs.event import Line, Logs
-from conclave.systems.logs.format import NOTHING, ByFile, Format, Found, formats
+from conclave.systems.logs.format import NOTHING, UNREAD, ByFile, Format, Found, formats
 from conclave.systems.logs.lines import Reader
 from conclave.systems.logs.members import members_of
+from conclave.systems.logs.size import read_all_members
 from conclave.systems.logs.unwrap import unwrap
 
 REMEMBERED = 1_000
@@ -53,7 +54,7 @@ class _File:
                 self.found.append(Found(line, *known))
                 return
             is_known = is_known or known is not None
-        if not is_known and any(one.looks(line) for one in self.possible):
+        if not is_known and any(one.looks(line) or one.older_version(line) for one in self.possible):
             self.unread.append(line)
 
     @property
@@ -66,11 +67,14 @@ class Files:
     """Files that are read, and read on when they have grown.
 
     group: which of several groups of members that hold elections of their own. models: the shipped models that the
-    model is, or is derived from; the logs of other systems are skipped.
+    model is, or is derived from; the logs of other systems are skipped. size: the number of members,
+    if the user gave it.
     """
 
-    def __init__(self, names: Sequence[str], group: str = "", models: Collection[str] = ()) -> None:
-        self.group = group
+    def __init__(
+        self, names: Sequence[str], group: str = "", models: Collection[str] = (), size: int | None = None
+    ) -> None:
+        self.group, self.size = group, size
         possible = [one for one in formats() if not models or not one.model or one.model in models]
         self.files = {name: _File(Reader(name), possible) for name in names}
 
@@ -83,7 +87,9 @@ class Files:
         silent = [name for name, file in self.files.items() if file.format is None]
         found, backward = _in_order({name: file.found for name, file in own.items()})
         members = members_of(of, self._of_group(of.prepare(found) if of.prepare else found))
-        logs = of.read(members)
+        if not members.found:
+            raise self._nothing(next(iter(own)))
+        logs = read_all_members(of, members, self.size)
         if silent and not logs.complete:
             raise self._nothing(silent[0])
         missing = logs.missing if logs.complete else members.missing
@@ -94,7 +100,9 @@ class Files:
         used = {one.line.file for lines in members.found.values() for one in lines}
         if len(missing) <= len(silent) + len(own) - len(used) and not _would_have_told(logs, missing):
             missing, untold = (), missing  # they are there, and say nothing of elections
-        unread = [line for name in (*own, *silent) for line in self.files[name].unread if of.looks(line)]
+        unread = [line for name in (*own, *silent) for line in self.files[name].unread]
+        older = {line: version for line in unread if (version := of.older_version(line))}
+        unread = [line for line in unread if line in older or of.looks(line)]
         unread = [line for line in unread if line.file in own or not line.broken]
         times = {
             name: [*(time for k in (0, -1) for time in own[lines[k].line.file].times), lines[-1].line.time]
@@ -107,6 +115,7 @@ class Files:
             about=sum(len(file.found) for file in own.values()) + len(unread),
             total=sum(file.reader.total for file in self.files.values()),
             unread=tuple(unread),
+            older=older,
             missing=missing,
             down=down,
             untold=untold,
@@ -158,7 +167,13 @@ class Files:
         }
 
     def _nothing(self, file: str) -> NothingKnown:
-        unread = next((f" Line {one.number} looks like one, but is damaged." for one in self.files[file].unread), "")
+        lines = [line for source in self.files.values() for line in source.unread]
+        for line, known in product(lines, formats()):
+            if version := known.older_version(line):
+                return NothingKnown(f"{line.file}:{line.number} is in the wording of {version}: see docs/logs.md")
+        unread = next(
+            (f" Line {line.number} looks like one, but is {UNREAD}." for line in lines if line.file == file), ""
+        )
         names = ", ".join(one.name for one in formats())
         return NothingKnown(
             f"{file} cannot be read: it has no line about elections.{unread} Known are the logs of "

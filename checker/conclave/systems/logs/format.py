@@ -9,6 +9,7 @@ says, without times, prefixes, colors or JSON around it. To add one:
 3. ``looks``: what looks like a message about elections. If no pattern matches such a line, the line is named, and the
    logs are never called right. ``NOTHING`` is the pattern of messages that tell nothing.
 4. ``read``: makes an ``Event`` of each step, from the ``Found`` lines of each member.
+   ``older`` recognizes the intact lines of versions that the format does not read.
 5. ``Logs.evidence``: the same lines as acts (``acts.py``), in a file of its own. Only these can accuse a system.
 """
 
@@ -26,6 +27,11 @@ from conclave.systems.logs.event import Line, Logs
 
 NOTHING = "nothing"
 """The name of a pattern for messages that look like one about elections, and tell nothing of them."""
+
+UNNAMED = "member "
+"""The prefix of the name of a member that must exist, although no line names it."""
+
+UNREAD = "cut off, changed, or in the wording of an unknown version"
 
 Told = Mapping[str, Any]
 """What a message tells, by the names of the groups of its pattern."""
@@ -82,7 +88,8 @@ class Format:
     like one about elections. read: the steps of each member. members: the groups of patterns that name members, one or
     several, with spaces between them. addressed: those of them that do not show that the member runs. nobody: names
     that stand for no member. model: the shipped model of the system. prepare: adds what only other lines can tell of a
-    line, such as its ``group``.
+    line, such as its ``group``. older: for each version that is not read, a description that completes
+    "in the wording of", and a pattern of its lines about elections.
     """
 
     name: str
@@ -95,6 +102,12 @@ class Format:
     nobody: tuple[str, ...] = ("0", "-1")
     model: str = ""
     prepare: Callable[[ByFile], ByFile] | None = None
+    older: Mapping[str, str] = field(default_factory=dict)
+
+    def older_version(self, line: Line) -> str:
+        """Return the version in whose wording a line is, or an empty string if it is none of ``older``."""
+        versions = (version for version, pattern in self.older.items() if re.search(pattern, line.message))
+        return "" if line.broken else next(versions, "")
 
 
 @cache

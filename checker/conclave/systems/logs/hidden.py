@@ -6,7 +6,7 @@ from collections.abc import Iterator, Sequence
 from math import inf
 from typing import Any
 
-from conclave.systems.logs.event import Logs, What
+from conclave.systems.logs.event import SEEN, Logs, What
 from conclave.systems.logs.told_steps import Stuck
 
 
@@ -51,5 +51,7 @@ def _too_late(logs: Logs, one: Stuck) -> Iterator[str]:
     names, place, why = _about(logs, one)
     new = {fact.node for fact in logs.facts if fact.what is What.STARTS and not fact.why}
     for name in names:
-        if name not in new and logs.begins.get(name, -inf) >= one.since:
+        # Lines that are no step tell nothing of the state in which a member takes its first step.
+        is_first_step = next((event for event in logs.nodes.get(name, ()) if event.step != SEEN), None) is one.event
+        if name not in new and (is_first_step or logs.begins.get(name, -inf) >= one.since):
             yield f"the log of {name} begins too late to explain {place}, which {why}: add its older part"

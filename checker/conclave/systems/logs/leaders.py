@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from itertools import pairwise
+from math import inf
 from typing import Any
 
 from conclave.runs.trace import Trace
@@ -13,6 +14,10 @@ from conclave.systems.logs.event import RESTARTED, Event, Fact, Line, What
 from conclave.systems.logs.fits import Names
 
 HEARSAY = "only a follower tells of this leader"
+IMPLIED = "no line shows its election"
+
+LATE = 2.0
+"""The seconds by which a line may name a leader before that leader's own line, because clocks differ."""
 
 
 @dataclass(frozen=True)
@@ -29,6 +34,10 @@ class Lead:
     seconds: float | None
     gap: float | None
     why: str
+    is_implied: bool = False
+    """Whether ``line`` only implies the leader, which was elected at an unknown time before it."""
+    end: Line | None = None
+    """The line in which an implied leader stops leading."""
 
 
 def leads(facts: Sequence[Fact]) -> list[Lead]:
@@ -47,6 +56,11 @@ def leads(facts: Sequence[Fact]) -> list[Lead]:
     found = []
     for before, place, after in zip([None, *places], places, [*places[1:], None], strict=False):
         fact = ordered[place]
+        if fact.is_implied:
+            stop = ends[place] if (ends[place] or fact).why != RESTARTED else None
+            why = f"{IMPLIED}; it {stop.why}" if stop and stop.why else IMPLIED
+            found.append(Lead(fact.node, fact.term, fact.line, None, None, why, True, stop.line if stop else None))
+            continue
         end = _end(ordered, place, after)
         own = sought.get((fact.node, fact.term))
         own = own if own is not None and own.line.time <= fact.line.time else None
@@ -111,6 +125,35 @@ def hearsay(evidence: Evidence, facts: Sequence[Fact]) -> list[Fact]:
         if one.term is not None and one.term not in known:
             first.setdefault(one.term, Fact(What.LEADS, one.other, one.line, one.term, HEARSAY))
     return list(first.values())
+
+
+def implied(evidence: Evidence, facts: Sequence[Fact]) -> list[Fact]:
+    """Return the leaders whose election no line shows, and their ends, from the first line that implies each."""
+    elected = [fact for fact in facts if fact.what is What.LEADS]
+    first: dict[Any, Fact] = {}
+    for fact in sorted(elected, key=lambda fact: fact.line.time):
+        first.setdefault(fact.node, fact)
+    acts = [
+        (act.other or node, act)
+        for node, own in evidence.acts.items()
+        for act in own
+        if act.does is Does.IMPLY and not (act.other == node and node in evidence.unsure)  # that name is a guess
+    ]
+    begins: dict[str, Fact] = {}
+    ends: dict[str, Fact] = {}
+    for leader, act in sorted(acts, key=lambda pair: pair[1].line.time):
+        if (known := first.get(leader)) is not None:
+            is_older = known.line.time <= act.line.time + (0 if act.why else LATE)
+            if known.term <= act.term if known.term and act.term else is_older:
+                continue
+        if leader not in begins:
+            # A member may learn late that a leader is gone, so the time of the line would misplace that leader.
+            later = [fact.line.time for fact in elected if leader in evidence.acts or fact.term >= (act.term or inf)]
+            time = min([act.line.time, *later])
+            begins[leader] = Fact(What.LEADS, leader, replace(act.line, time=time), is_implied=True)
+        if act.why:
+            ends.setdefault(leader, Fact(What.ENDS, leader, act.line, why=act.why))
+    return [*begins.values(), *ends.values()]
 
 
 def told_by(trace: Trace, told: Sequence[Event | None], names: Names) -> Iterator[Fact]:

@@ -7,7 +7,7 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import replace
 from itertools import permutations
 
-from conclave.systems.logs.format import Found, Members
+from conclave.systems.logs.format import UNNAMED, Found, Members
 
 MOST_GUESSED = 7
 """Among so many logs, all ways to name them are tried."""
@@ -22,9 +22,10 @@ def named(members: Members, others: Callable[[Sequence[Found]], Iterable[str]]) 
     """
     found = members.found
     unnamed = [name for name, lines in found.items() if not any(one.told.get("me") for one in lines)]
+    addresses = [address for address in members.missing if not address.startswith(UNNAMED)]
     possible = {
-        name: {one for one in members.missing if name in re.split("[@.:]", one)}
-        or {one for one in members.missing if "@" not in one} - set(others(found[name]))
+        name: {one for one in addresses if name in re.split("[@.:]", one)}
+        or {one for one in addresses if "@" not in one} - set(others(found[name]))
         for name in unnamed
     }
     names: dict[str, str] = {}
@@ -32,7 +33,7 @@ def named(members: Members, others: Callable[[Sequence[Found]], Iterable[str]]) 
         name, address = known
         names[address] = name
         possible = {other: left - {address} for other, left in possible.items() if other != name}
-    left = [one for one in members.missing if one not in names]
+    left = [one for one in addresses if one not in names]
     if len(left) <= len(possible) <= MOST_GUESSED:
         guesses = (dict(zip(left, logs, strict=True)) for logs in permutations(possible, len(left)))
         names |= next((one for one in guesses if all(address in possible[one[address]] for address in one)), {})

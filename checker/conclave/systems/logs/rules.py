@@ -61,6 +61,15 @@ def founded_anew(evidence: Evidence) -> Line | None:
     return min(found, key=lambda line: line.time) if 2 * len(found) > len(evidence.acts) else None
 
 
+def disputed(evidence: Evidence) -> Iterator[tuple[str, Act]]:
+    """Yield each act that names a leader of a term which another member won, together with that winner."""
+    acts = [(node, act) for node, own in evidence.acts.items() for act in own if act.term is not None]
+    winners = {act.term: node for node, act in acts if act.does is Does.WIN and not act.is_trial}
+    for _, act in acts:
+        if act.does in (Does.FOLLOW, Does.RECALL) and act.other and winners.get(act.term, act.other) != act.other:
+            yield winners[act.term], act
+
+
 class _Rules:
     """A method for each rule."""
 

@@ -26,7 +26,7 @@ _CLOCK = r"(?P<clock>\d\d:\d\d:\d\d(?:[.,]\d+)?)(?: ?(?P<zone>Z|[+-]\d\d:?\d\d)\
 TIME = re.compile(
     r"(?:\b(?P<year>\d{4})[-/](?P<month>\d\d)[-/](?P<day>\d\d)[T ]"
     r"|\b(?P<name>" + "|".join(MONTHS) + r") +(?P<name_day>\d{1,2}) (?:(?P<name_year>\d{4}) )?"
-    r"|\b(?P<first_day>\d{1,2}) (?P<second_name>" + "|".join(MONTHS) + r") (?P<third_year>\d{4}) "
+    r"|\b(?P<first_day>\d{1,2}) (?P<second_name>" + "|".join(MONTHS) + r") (?:(?P<third_year>\d{4}) )?"
     r"|\b[IWEF](?P<klog_month>\d\d)(?P<klog_day>\d\d) "
     r"|(?<![\d:.]))" + _CLOCK
 )
@@ -46,7 +46,7 @@ TIMES = ("ts", "t", "time", "timestamp", "@timestamp")
 ORIGINS = ("_HOSTNAME", "host", "pod", "container_name")
 _decode = json.JSONDecoder().raw_decode
 
-PROCESS = re.compile(r"\b\d+:[A-Z]\s*$")
+PROCESS = re.compile(r"\b\d+:[A-Z]\s*$|^\s*\[\d+\]\s*$")
 """As Redis begins its lines; a server that was restarted has another number."""
 
 

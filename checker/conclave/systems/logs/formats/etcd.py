@@ -28,7 +28,7 @@ ENDS = (("logterm", "index"), ("its_logterm", "its_index"))
 PATTERNS = {
     name: re.compile(pattern)
     for name, pattern in {
-        "start": r"newRaft (?P<me>\w+) \[.*?term: (?P<term>\d+)",
+        "start": r"newRaft (?P<me>\w+) \[(?:peers: \[(?P<voters>[0-9a-f,]*)\])?.*?term: (?P<term>\d+)",
         "members": ME + r"switched to configuration voters=\((?P<voters>[\d ]*)\)",
         "time_out": ME + r"is starting a new election at term (?P<term>\d+)",
         "take_over": ME + r"\[term:? (?P<term>\d+)\] received MsgTimeoutNow from (?P<sender>\w+)",
@@ -46,13 +46,14 @@ PATTERNS = {
         "old_vote": ME + r"received vote from (?P<sender>\w+) at term (?P<term>\d+)",
         "vote": ME + r"received (?P<kind>\w+) from (?P<sender>\w+) at term (?P<term>\d+)",
         "role": ME + r"became (?P<role>follower|candidate|pre-candidate|leader) at term (?P<term>\d+)",
-        "leader": r"raft\.node: " + ME + r"(?:elected leader|changed leader from \w+ to) (?P<leader>\w+) "
+        "leader": r"raft\.node: " + ME + r"(?:elected leader|changed leader from (?P<former>\w+) to) (?P<leader>\w+) "
         r"at term (?P<term>\d+)",
         "no_leader": r"raft\.node: " + ME + r"lost leader (?P<leader>\w+) at term (?P<term>\d+)",
         "forget": ME + r"forgetting leader \w+ at term (?P<term>\d+)",
+        "quorum": ME + r"\[q(?:uorum)?: ?(?P<needed>\d+)\] has received \d+",
         NOTHING: r"[mM]sgApp\b|[mM]sgAppResp\(|snapshot|dropping (?:proposal|\w+ \w+ msg)|but is not promotable|"
         + ME
-        + r"(?:(?:\[quorum: ?\d+\] )?has received \d+|no leader at term|is unpromotable|ignoring MsgHup"
+        + r"(?:has received \d+|no leader at term|is unpromotable|ignoring MsgHup"
         r"|cannot campaign|\[term:? \d+(?: state \w+)?\] (?:ignored|transfer|abort|is already|no leader)"
         r"|\[commit: |\[logterm: \d+, index: \d+\] (?:rejected MsgApp|found)|initialized|restored|paused|resumed"
         r"|(?:failed|is going) to )",
@@ -77,8 +78,14 @@ def _find(line: Line) -> tuple[str, Told] | None:
     name, told = found
     if name == "members":  # the only line that writes members in decimal
         told = {**told, "voters": " ".join(f"{int(one):x}" for one in told["voters"].split())}
+    if name == "start" and told["voters"]:
+        told = {**told, "voters": told["voters"].replace(",", " ")}
     if name == "old_vote":
         name, told = "vote", {**told, "kind": "MsgVoteResp"}
+    if name == "request" and told["kind"] == "vote":  # up to 3.0
+        told = {**told, "kind": "MsgVote"}
+    if name == "request" and (told["kind"] or "MsgVote") not in KINDS:
+        return None
     return name, told
 
 
@@ -383,21 +390,23 @@ def _term(told: str) -> int:
     return max(int(told), 1)
 
 
-def _read(members: Members) -> Logs:
+def _read(every: Members) -> Logs:
+    steps = {name: [line for line in lines if line.name != "quorum"] for name, lines in every.found.items()}
+    members = replace(every, found=steps)
     cluster = _Cluster(members)
     made = read_each(members, lambda name: _Member(name, cluster))
     first = {one.name: UNKNOWN if one.first_term is None else one.first_term for one in made}
     for event, term in (one for member in made for one in member.heard):
         event.unlogged |= event.sender in cluster.missing or (event.sender in first and term <= first[event.sender])
         if event.message["kind"] == "PRE_VOTE_RESP" and any(first.values()):  # its term is not that of its sender
-            begins = members.found[event.sender][0].line.time if event.sender in first else UNKNOWN
+            begins = every.found[event.sender][0].line.time if event.sender in first else UNKNOWN
             event.unlogged |= (event.sender, event.node) in cluster.would_vote or event.time <= begins + LATE
         if event.unlogged and event.message["kind"] == "PRE_VOTE":
             event.message["term"] = term + 1
     prevote = any("PreVote" in (one.get("kind") or "") or one.get("role") == "pre-candidate" for one in members.told)
     parameters = {**RAFT, "logs": max(len(cluster.ranks), 1), "prevote": prevote}
     groups = clusters(members)
-    logs = logs_of(made, members.missing, parameters, replace(evidence(members), is_one_cluster=len(groups) < 2))
+    logs = logs_of(made, members.missing, parameters, replace(evidence(every), is_one_cluster=len(groups) < 2))
     if len(groups) > 1:
         named = "; ".join(map(listed, groups))
         return replace(logs, hint=f"these are the logs of {len(groups)} clusters ({named}): give those of one")
@@ -406,11 +415,19 @@ def _read(members: Members) -> Logs:
 
 FORMAT = Format(
     "etcd",
-    ("raft", "newRaft", " term", " became ", "voters=", "MsgTimeoutNow", "transfer leadership", "quorum is not active"),
+    (
+        "raft", "newRaft", " term", " became ", "voters=", "MsgTimeoutNow", "transfer leadership",
+        "quorum is not active", "] has received", " changed from '",
+    ),
     _find,
     _looks,
     _read,
-    members=("me", "sender", "leader", "vote", "voters", "target"),
-    addressed=("voters", "target"),
+    members=("me", "sender", "leader", "vote", "voters", "target", "former"),
+    addressed=("voters", "target", "former"),
     model="raft",
-)
+    older={
+        "etcd before 2.0, which Conclave does not read": (
+            r": (?:(?:state|leader) changed from '.*' to '.*'|term #\d+ started)\."
+        )
+    },
+)  # fmt: skip

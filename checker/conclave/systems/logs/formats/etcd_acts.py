@@ -31,6 +31,10 @@ def _acts(name: str, lines: Sequence[Found]) -> Iterator[Act]:
         line, told, sender = one.line, one.told, one.told.get("sender")
         if one.name == "members":
             asked &= set(told["voters"].split())
+        elif one.name == "quorum":
+            yield Act(Does.SIZE, line, needed=int(told["needed"]))
+        elif one.name in ("lose_quorum", "hand_over"):
+            yield Act(Does.IMPLY, line, why="lost its majority" if one.name == "lose_quorum" else "handed over")
         if not told.get("term") or (one.name == "role" and following is not None and following.name == "start"):
             continue
         term, is_trial = int(told["term"]), "PreVote" in (told.get("kind") or "")
@@ -41,17 +45,25 @@ def _acts(name: str, lines: Sequence[Found]) -> Iterator[Act]:
         if one.name == "higher":
             yield Act(Does.TERM, line, int(told["old"]))
             no_leader = None if told["kind"] in OF_LEADERS else (term, told["sender"])
+            did = "stood" if told["kind"] == "MsgVote" else "led" if told["kind"] in OF_LEADERS else "was"
+            yield Act(Does.QUIT, line, other=sender, why=f"{sender} {did} in term {term}")
+        if former := told.get("former") or (told["leader"] if one.name == "no_leader" else None):
+            yield Act(Does.IMPLY, line, term, former, why="stepped down" if former == name else "")
         if one.name == "role" and (role, told["role"]) == ("pre-candidate", "candidate"):
             yield Act(Does.WIN, line, term, is_trial=True, voters=len(asked) + 1)
         yield Act(Does.TERM, line, term)
         match one.name:
+            case "take_over":
+                yield Act(Does.IMPLY, line, term, sender)
             case "time_out":
                 role = ""
             case "role":
                 role = told["role"]
                 if role == "leader":
                     yield Act(Does.WIN, line, term, voters=len(asked) + 1)
-                elif role != "follower":
+                elif role == "follower":
+                    yield Act(Does.QUIT, line, why="it became a follower")
+                else:
                     is_trial = role == "pre-candidate"
                     yield Act(Does.STAND, line, term + is_trial, is_trial=is_trial, is_whole=counts)
                 if role == "candidate":

@@ -13,9 +13,9 @@ from dataclasses import dataclass, replace
 from math import inf
 
 from conclave.systems.logs.event import RESTARTED, Event, Line, Logs, What
-from conclave.systems.logs.format import Format, Found, Members, Told
-from conclave.systems.logs.formats.hashicorp_acts import evidence
-from conclave.systems.logs.formats.hashicorp_lines import STOP, find, looks, others
+from conclave.systems.logs.format import UNNAMED, Format, Found, Members, Told
+from conclave.systems.logs.formats.hashicorp_acts import STEPS_DOWN, evidence
+from conclave.systems.logs.formats.hashicorp_lines import OLDER, STOP, find, looks, others
 from conclave.systems.logs.naming import named
 from conclave.systems.logs.telling import RAFT, Telling, logs_of
 
@@ -57,6 +57,8 @@ class _Member(Telling):
         """Whether it follows in the term of its election or in the one before: which of them is not known."""
         self.to_vote = sorted(cluster.votes_of.get(name, ()), key=lambda one: -one.term)
         """The elections in which it has yet to vote; the next one last."""
+        self.stood = 0
+        """The last term in which it was a candidate."""
         self.latest: float = inf
         """The next term that one of its lines tells."""
 
@@ -101,7 +103,11 @@ class _Member(Telling):
         if leader == self.leader and self.role == "FOLLOWER":
             return
         term = self.cluster.term_of(leader, self.found.line.time, self.term, self.latest)
-        if term is None and any(one.term < self.term for one in self.cluster.wins.get(leader, ())[:1]):
+        if (
+            term is None
+            and self.stood == self.term
+            and any(one.term < self.term for one in self.cluster.wins.get(leader, ())[:1])
+        ):
             self.has_raced = True  # a heartbeat of the leader before has arrived while it became a candidate
             return
         self.vote(term or self.term)
@@ -173,6 +179,7 @@ class _Member(Telling):
         voters = self.cluster.size if win is None else self.cluster.voters_at(win)
         self.begin("early_timeout", message=None, had={"term": term - 1}, has={"term": term}, given={"voters": voters})
         self.role, self.term, self.leader = "CANDIDATE", term, None
+        self.stood = term
 
     def on_win(self, told: Told) -> None:
         """A vote for each but the member's own."""
@@ -204,9 +211,10 @@ class _Member(Telling):
         """The member names its leader."""
         if told["leader"] == self.name:
             self.join_as_leader()
+            self.seen().had["role"] = "LEADER"
         else:
             self.follows(told["leader"])
-        self.seen()
+            self.seen()
 
     def on_has_voted(self, told: Told) -> None:
         self.reach(int(told["term"]))
@@ -226,10 +234,8 @@ class _Member(Telling):
     def on_configure(self, told: Told) -> None:
         """The line tells no step."""
 
-    on_no_answer = on_would_lose = on_reject = on_replicate = on_configure
-
-
-STEPS_DOWN = {"lose_quorum": "lost its majority", "stale": "heard of a later term", "leave": "left the cluster"}
+    on_no_answer = on_would_lose = on_reject = on_replicate = on_peer = on_configure
+    on_ask = on_needs = on_granted = on_denied = on_configure
 
 
 class _Cluster:
@@ -245,7 +251,7 @@ class _Cluster:
         self.won = {(win.name, win.term): win for win in self.at.values()}
         quorum = min(max((win.tally for win in self.at.values()), default=1), MOST_VOTES)
         self.names = [*found, *members.missing]
-        self.silent = [f"member {k + 1}" for k in range(len(self.names), 2 * quorum - 1)]
+        self.silent = [f"{UNNAMED}{k + 1}" for k in range(len(self.names), 2 * quorum - 1)]
         """Members that no line names: there have to be more to elect a leader."""
         self.names += self.silent
         self.size = len(self.names)
@@ -343,7 +349,7 @@ def _asks_first(found: Mapping[str, Sequence[Found]]) -> bool | None:
     lines = [one for own in found.values() for one in own]
     if any("pre_vote" in one.told for one in lines):
         return True
-    return False if any("last-leader" in one.told for one in lines) else None
+    return False if any(one.told.keys() & {"last-leader", "is_old"} for one in lines) else None
 
 
 def _read(told: Members) -> Logs:
@@ -365,4 +371,5 @@ FORMAT = Format(
     members=("me", "sender", "leader", "replica", "target", "voters"),
     addressed=("target", "voters"),
     model="raft",
+    older=OLDER,
 )

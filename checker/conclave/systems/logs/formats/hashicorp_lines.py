@@ -30,6 +30,11 @@ MESSAGES = {
         "leave": ("removed ourself", ""),
         "replicate": ("pipelining replication", "target"),
         "configure": ("updating configuration", "servers"),
+        "peer": ("failed to (?:pipeline )?[aA]ppendEntries to", "target"),
+        "ask": ("asking for (?:pre-)?vote", "sender address"),
+        "needs": ("(?:calculated )?votes", "needed"),
+        "granted": ("(?:pre-)?vote granted", "sender tally"),
+        "denied": ("pre-vote denied$", "sender tally"),
         NOTHING: (
             "(?:added|removed|updating) peer|pre-vote is disabled|duplicate requestVote from"
             "|no known peers|not part of stable|heartbeat"
@@ -45,6 +50,46 @@ MESSAGES = {
     }.items()
 }
 """What the package says, and which fields have to follow: where one is missing, the line is cut off."""
+
+OLD_MESSAGES = {
+    re.compile(pattern): message
+    for pattern, message in {
+        r"Initial configuration \(index=(?P<index>\d+)\): (?P<servers>\[.*\])": "initial configuration",
+        r'(?P<node>Node at .*) entering Follower state(?: \(Leader: "(?P<leader>[^"]*)"\)|$)': (
+            "entering follower state"
+        ),
+        r'Heartbeat timeout (?:from "(?P<leader>[^"]*)" )?reached, starting election': (
+            "heartbeat timeout reached, starting election"
+        ),
+        r"(?P<node>Node at .*) entering Candidate state in term (?P<term>\d+)": "entering candidate state",
+        r"Election won\. Tally: (?P<tally>\d+)": "election won",
+        r"(?P<node>Node at .*) entering Leader state": "entering leader state",
+        r"Rejecting vote request from (?P<from>\S+) since we have a leader: (?P<leader>\S+)": (
+            "rejecting vote request since we have a leader"
+        ),
+        r"Rejecting vote request from (?P<from>\S+) since our last (?:term|index) is greater": (
+            "rejecting vote request since our last index is greater"
+        ),
+        r"Duplicate RequestVote for same term: (?P<term>\d+)": "duplicate requestVote for same term",
+        r"Duplicate RequestVote from candidate": "duplicate requestVote from",
+        r"Failed to make RequestVote RPC to (?P<target>\{.*?\}|\S+): (?P<error>.*)": "failed to make requestVote RPC",
+        r"Failed to AppendEntries to (?P<peer>\{.*?\})": "failed to appendEntries to",
+        r"peer .* has newer term, stopping replication": "peer has newer term, stopping replication",
+        r"pipelining replication to peer (?P<peer>\{.*\})": "pipelining replication",
+        r"Updating configuration with .* to (?P<servers>\[.*\])": "updating configuration",
+        r"Votes needed: (?P<needed>\d+)": "votes",
+        r"Vote granted from (?P<from>\S+?)(?: in term \d+)?\. Tally: (?P<tally>\d+)": "vote granted",
+        r"EnableSingleNode disabled": "no known peers",
+    }.items()
+}
+"""The messages up to version 1.1.1 of the package, whose fields stand in the text, and what replaced each of them."""
+
+OLDER = {
+    "Consul or Nomad with hashicorp/raft before 1.0, which Conclave does not read": (
+        r"raft: Node at .* entering Candidate state\s*$"
+    )
+}
+"""These versions do not log terms."""
 
 STOP = "shutting down server"
 """What a server says itself when it is stopped."""
@@ -64,7 +109,7 @@ FIELD = re.compile(r'([\w-]+)=("[^"]*"|\S*)')
 ME = re.compile(r"Node at (?P<me>\S+) \[\w+\]")
 LOOKS = re.compile(r"vote|elect|term\b|leader|candidate|follower|quorum|configuration", re.IGNORECASE)
 VOTER = re.compile(r"Suffrage:Voter ID:\S* Address:(?P<address>[^\s}]+)")
-NUMBERS = ("term", "tally", "votesNeeded")
+NUMBERS = ("term", "tally", "votesNeeded", "needed")
 PROGRAM = re.compile(r"\b(nomad|server|storage)\.raft\b")
 GROUPS = {"server": "consul", "storage": "vault"}
 """Several programs on one host may use the package: each is a group."""
@@ -79,7 +124,13 @@ def _said(line: Line) -> tuple[str, dict[str, str]] | None:
     found = TEXT.search(line.message)
     if found is None:
         return None
-    return found["says"], {key: value.strip('"') for key, value in FIELD.findall(found["fields"] or "")}
+    for pattern, message in () if found["fields"] and found["says"][:1].islower() else OLD_MESSAGES.items():
+        if old := pattern.match(line.message, found.start("says")):
+            return message, {**old.groupdict(""), "is_old": "yes"}
+    message = found["says"]
+    if message.startswith(("Failed to ", "New leader", "Removed ", "Newer term", "Previous log", "Ignoring install")):
+        message = message[0].lower() + message[1:]  # all else is as in later versions
+    return message, {key: value.strip('"') for key, value in FIELD.findall(found["fields"] or "")}
 
 
 def _value(value: Any) -> str:
@@ -108,10 +159,14 @@ def find(line: Line) -> tuple[str, Told] | None:
         return None
     for name, (pattern, needed) in MESSAGES.items():
         if (found := pattern.match(message)) and all(key in told for key in needed):
+            if name in ("replicate", "peer") and "Voter " not in fields.get("peer", ""):
+                return NOTHING, {}
             if name == "replicate":
-                if "Voter " not in fields.get("peer", ""):
-                    return NOTHING, {}
                 told["replica"] = told.pop("target")
+            if name in ("ask", "granted", "denied"):  # these name a server by its ID, and all others by its address
+                told["id"] = told.pop("sender")
+            if name == "ask":
+                told["target"] = told["address"]
             program = PROGRAM.search(line.fields.get("@module") or line.message)
             told |= {"group": GROUPS.get(program[1], program[1])} if program else {}
             return name, told | found.groupdict() | {"voters": " ".join(VOTER.findall(told.get("servers", "")))}

@@ -14,7 +14,7 @@ from typing import Any
 from conclave.systems.logs.event import HEARD, RESTARTED, Event, Logs, What
 from conclave.systems.logs.format import Format, Found, Members, Told
 from conclave.systems.logs.formats.mongodb_acts import evidence
-from conclave.systems.logs.formats.mongodb_lines import NUMBERED, WORDS, find, looks, prepare
+from conclave.systems.logs.formats.mongodb_lines import NUMBERED, OLDER, WORDS, find, looks, prepare
 from conclave.systems.logs.naming import named
 from conclave.systems.logs.telling import RAFT, Telling, logs_of, read_each
 
@@ -327,4 +327,5 @@ FORMAT = Format(
     addressed=("target",),
     model="raft",
     prepare=prepare,
+    older=OLDER,
 )

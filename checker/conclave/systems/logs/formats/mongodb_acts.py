@@ -14,6 +14,11 @@ from conclave.systems.logs.format import Found, Members
 LONGEST = 120
 """Characters of a reason that are kept."""
 
+MOST_VOTERS = 7
+"""The maximum number of voting members in a replica set."""
+
+STEPS_DOWN = {"higher": "heard of a later term", "lose_quorum": "lost its majority", "hand_over": "handed over"}
+
 
 def evidence(members: Members, unsure: frozenset[str]) -> Evidence:
     """The acts of all members. unsure: the names that no line ties to an address."""
@@ -64,12 +69,18 @@ def _acts(name: str, lines: Sequence[Found], counts: bool) -> Iterator[Act]:
                     why = f"refused ({told['why'][:LONGEST]})" if told["why"] else SILENT
                     yield Act(Does.MISS, line, term, sender, voters=len(asked) + 1, why=why)
             case "request":
+                if told["addresses"] and not voters:  # the status does not tell which members have no vote
+                    yield Act(Does.SIZE, line, voters=min(len(told["addresses"]), MOST_VOTERS))
                 does = Does.VOTE if told["granted"] else Does.REFUSE
                 yield Act(does, line, told["term"] + told["dry"], sender, told["dry"], why=told["why"][:LONGEST])
             case "win":
                 yield Act(Does.WIN, line, term, voters=max(voters, len(asked) + 1))
             case "state" if told["new"] == "PRIMARY":
                 yield Act(Does.LEAD, line)
+            case "state" if told["old_state"] == "PRIMARY":
+                yield Act(Does.IMPLY, line, why="stepped down")
+            case "higher" | "lose_quorum" | "hand_over":
+                yield Act(Does.IMPLY, line, why=STEPS_DOWN[one.name])
             case "primary":
                 yield Act(Does.FOLLOW, line, term, sender)
             case "unfit" | "lose":

@@ -47,7 +47,13 @@ BEGINNINGS = {
 WORDS = (
     "ELECTION", "Updating term", "Updated term", "tate transition", "new primary", "Stepping down from primary",
     "MongoDB starting", "SERVER RESTARTED", "relinquishing", "replica set config", "Handing off", "Found self",
+    " REPL ", "] replSet ",
 )  # fmt: skip
+OLDER = {
+    "MongoDB before 4.4; Conclave reads only the JSON logs of later versions": (
+        r"(?:\b[IWEFD]\d? +(?:REPL|ELECTION) +\[[^]]*\]|\] replSet) .*(?i:elect|vote|primary|\bterm\b)"
+    )
+}
 _REQUEST = re.compile(
     r'(?:setName: "(?P<set>[^"]*)", )?dryRun: (?P<dry>\w+), term: (?P<term>-?\d+), candidateIndex: (?P<index>\d+)'
 )

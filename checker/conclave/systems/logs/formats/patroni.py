@@ -8,29 +8,34 @@ from __future__ import annotations
 
 import re
 from bisect import bisect_left
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from itertools import pairwise
 
 from conclave.language.params import UNLIMITED
 from conclave.systems.logs.event import PERHAPS_AGAIN, RESTARTED, Fact, Line, Logs, What
 from conclave.systems.logs.format import NOTHING, Format, Found, Members, Told, matching
-from conclave.systems.logs.formats.patroni_acts import REASONS, SILENCE, evidence
+from conclave.systems.logs.formats.patroni_acts import REASONS, SILENCE, STEPS_DOWN, evidence
 from conclave.systems.logs.telling import Telling, logs_of
 
-I_AM = r"no action\. I am \((?P<me>[^)]+)\)"
+I_AM = r"no action\. +[Ii] am (?:a secondary )?(?:\((?P<me>[^)]+)\),? )?"
+"""Up to version 2.0 the line names no member, and 2.1 has several wordings."""
+
 PROMOTED = r"promoted self to (?:a standby )?leader"
 PATTERNS = {
     name: re.compile(pattern)
     for name, pattern in {
-        "lead": rf"{I_AM}, the (?:standby )?leader with the lock",
-        "follow": rf"{I_AM}, a secondary, and following a (?:standby )?leader \((?P<leader>[^)]+)\)",
+        "lead": rf"{I_AM}the (?:standby )?leader with the lock",
+        "follow": rf"{I_AM}(?:a secondary, )?and following a (?:standby )?leader \((?P<leader>[^)]+)\)",
+        "follow_owner": rf"{I_AM}and i am following a (?:standby )?leader",
         "owner": r"Lock owner: (?P<owner>\S+); I am (?P<me>\S+)",
         "start": r"Using default value thread_stack_size|Patroni global thread_pool_size",
         "take": rf"{PROMOTED} by acquiring session lock|initialized a new cluster|acquired session lock as a leader",
         "resume": rf"{PROMOTED} because [Ii] had the session lock",
         "offline": r"Demoting self \(offline",
         "demote": r"Demoting self \(immediate-nolock|Lost lock while starting up|lost leader (?:lock during|before)",
+        "demoted": r"demot(?:ed|ing) self because (?:[Ii] )?(?P<cause>failed to update|DCS is not|do not have)",
+        "renewal_fails": r"ERROR\W+failed to update leader lock|^failed to update leader lock",
         "release": r"Leader key released|removed leader (?:lock because|key after)",
         "unreachable": r"(?<!because )DCS is not accessible",
         "not_renewed": r"not promoting because failed to update leader lock",
@@ -79,7 +84,7 @@ class _Member(Telling):
             self.found = one
             if one.name in ("owner", *HOLDS):
                 self.saw_other = one.name == "owner" and one.told["owner"] not in self.names
-            if one.name not in (*REASONS, "lose", "owner"):
+            if one.name not in (*REASONS, "lose", "owner", "follow_owner", "renewal_fails"):
                 getattr(self, f"on_{one.name}")(one.told)
                 self.last = one.line if one.name in OWNED else self.last
 
@@ -128,7 +133,9 @@ class _Member(Telling):
         """The database of the member takes writes."""
         self.after(writes=True)
         self.leads, self.may_own, self.sees = True, True, self.name
-        self.tell(What.LEADS)
+        self.facts.append(
+            Fact(What.LEADS, self.name, self.found.line, is_implied=self.found.told.get("is_implied", False))
+        )
 
     def on_follow(self, told: Told) -> None:
         if self.leads and self.last is not None:
@@ -142,13 +149,20 @@ class _Member(Telling):
         self.leads, self.may_own, self.sees = False, False, told["leader"]
 
     def on_offline(self, told: Told) -> None:
-        self.step_down("did not reach etcd")
+        self.step_down(STEPS_DOWN["offline"])
 
     def on_demote(self, told: Told) -> None:
         """The lock is gone, or could not be renewed: in the model, the member does not reach it."""
         if self.leads and self.last is not None and self.found.line.time - self.last.time > SILENCE:
             self.stop("hang", "go_on")
         self.step_down("had lost the lock" if self.back else "could not renew its lock")
+
+    def on_demoted(self, told: Told) -> None:
+        """Old versions log only this result of a demotion; later ones announce the demotion first."""
+        if self.leads and told["cause"] == "DCS is not":
+            self.on_offline(told)
+        elif self.leads:
+            self.on_demote(told)
 
     def step_down(self, why: str) -> None:
         """The database takes no writes any more, whoever has the lock."""
@@ -179,8 +193,10 @@ def _told_by_others(members: Members) -> dict[str, list[Found]]:
         named = one.told["leader"] if one.name == "follow" else name
         if one.name in (*HOLDS, "follow") or owner is None:
             first = next((own.name for own in members.found.get(named, ()) if own.name in (*OWNED, "start")), "")
-            if named != owner and (named in members.missing or (owner is None and first not in HOLDS)):
-                found.setdefault(named, []).extend([] if one.name == "take" else [replace(one, name="take")])
+            implied = replace(one, name="take", told={"is_implied": one.name not in (*HOLDS, "follow")})
+            is_unlogged = named in members.missing or (owner is None and first not in HOLDS)
+            if named != owner and is_unlogged:
+                found.setdefault(named, []).extend([] if one.name == "take" else [implied])
             owner = named
     return found
 
@@ -216,7 +232,7 @@ def _read(members: Members) -> Logs:
     hearsay = _told_by_others(members)
     takes = {name: [one.line.time for one in own if one.name == "take"] for name, own in members.found.items()}
     for name in (*members.found, *members.missing):
-        member = _Member(name, members.ids[name])
+        member = _Member(name, members.ids.get(name, name))
         member.read([*hearsay.get(name, ()), *members.found.get(name, ())])
         if member.last is not None and member.may_own and member.back is None:
             since = member.facts[-1].line.time
@@ -241,4 +257,26 @@ def _looks(line: Line) -> bool:
     return bool(LOOKS.search(line.message))
 
 
-FORMAT = Format("Patroni", WORDS, matching(PATTERNS), _looks, _read, members=("me", "leader"), model="patroni")
+def _with_leaders(lines: Sequence[Found]) -> Iterator[Found]:
+    """Add the leader to the lines of old versions that only say that a member follows: the line before names it."""
+    owners: dict[str, str] = {}
+    for found in lines:
+        if found.name == "owner":
+            owners[found.line.origin] = found.told["owner"]
+        elif found.name == "follow_owner" and (owner := owners.pop(found.line.origin, "None")) != "None":
+            yield replace(found, name="follow", told={"leader": owner})
+            continue
+        yield found
+
+
+FORMAT = Format(
+    "Patroni",
+    WORDS,
+    matching(PATTERNS),
+    _looks,
+    _read,
+    members=("me", "leader", "owner"),
+    nobody=("None",),
+    model="patroni",
+    prepare=lambda files: {file: list(_with_leaders(lines)) for file, lines in files.items()},
+)

@@ -19,10 +19,18 @@ REASONS = {
 }
 """Why a member does not try to get the lock."""
 
+STEPS_DOWN = {
+    **dict.fromkeys(("offline", "DCS is not"), "did not reach etcd"),
+    **dict.fromkeys(("demote", "failed to update"), "could not renew its lock"),
+    "do not have": "had lost the lock",
+    "release": "handed over",
+}
+"""Why a leader steps down, by the name of its line or by the cause in that line."""
+
 
 def evidence(members: Members) -> Evidence:
     """The acts of all members."""
-    return Evidence({name: list(_acts(lines)) for name, lines in members.found.items()})
+    return Evidence({name: list(_acts(lines)) for name, lines in members.found.items()}, has_votes=False)
 
 
 def _acts(lines: Sequence[Found]) -> Iterator[Act]:
@@ -47,6 +55,15 @@ def _acts(lines: Sequence[Found]) -> Iterator[Act]:
                 yield Act(Does.FOLLOW, line, other=one.told["leader"])
             case "offline" | "demote" | "release":
                 yield Act(Does.DROP, line)
+                yield Act(Does.IMPLY, line, why=STEPS_DOWN[one.name])
+            case "demoted":
+                yield Act(Does.DROP, line)
+                yield Act(Does.IMPLY, line, why=STEPS_DOWN[one.told["cause"]])
+            case "renewal_fails":
+                yield Act(Does.IMPLY, line)
+                continue  # this line is only the first half of a loop
+            case "owner" if one.told["owner"] != "None":
+                yield Act(Does.IMPLY, line, other=one.told["owner"])
             case "lose":
                 yield Act(Does.STAND, line)
                 yield Act(Does.FAIL, line, why="another member got the lock first")

@@ -34,7 +34,8 @@ PATTERNS = {
         "resume": rf"{QUEUE}await_condition -> leader in term: (?P<term>\d+)",
         "hand_over": rf"{QUEUE}leader -> await_condition in term: (?P<term>\d+)",
         "end": rf"{QUEUE}leader -> (?!await_condition)\w+ in term: (?P<term>\d+)",
-        "abdicate": rf"{QUEUE}leader saw \w+ from {SERVER} for term (?P<term>\d+),? abdicates term: (?P<old>\d+)",
+        "abdicate": rf"{QUEUE}leader saw \w+ (?:from {SERVER} )?for term (?P<term>\d+),? "
+        r"abdicates term: (?P<old>\d+)",
         "give_up": rf"{QUEUE}candidate \w+ with higher term received (?P<old>\d+) -> (?P<term>\d+)",
         "leader": rf"{QUEUE}detected a new leader {SERVER} in term (?P<term>\d+)",
         "lost": rf"{QUEUE}Leader monitor down",

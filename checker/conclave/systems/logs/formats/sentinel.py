@@ -14,9 +14,9 @@ from conclave.language.network import Order
 from conclave.language.params import UNLIMITED
 from conclave.runs.words import listed
 from conclave.systems.logs.event import PERHAPS_AGAIN, RESTARTED, Event, Logs, What
-from conclave.systems.logs.format import Format, Found, Members, Told, matching
+from conclave.systems.logs.format import UNNAMED, Format, Found, Members, Told, matching
 from conclave.systems.logs.formats.sentinel_acts import evidence
-from conclave.systems.logs.formats.sentinel_lines import PATTERNS, UNDER_WAY, looks, prepare
+from conclave.systems.logs.formats.sentinel_lines import OLDER, PATTERNS, UNDER_WAY, looks, prepare
 from conclave.systems.logs.naming import named
 from conclave.systems.logs.telling import Telling, logs_of, read_each
 
@@ -287,7 +287,7 @@ def _read(spoken: Members) -> Logs:
             logs, notes=("two sentinels act in one epoch: a failover that an operator asks for takes no votes",)
         )
     nameless = _nameless(members)
-    if nameless and set(members.missing) - set(members.down):
+    if nameless and any(name not in members.down and not name.startswith(UNNAMED) for name in members.missing):
         whose = f"whose log{'s' if len(nameless) > 1 else ''} {listed(nameless)} {'are' if len(nameless) > 1 else 'is'}"
         return replace(logs, hint=f"no line tells {whose}: add the older part, with 'Sentinel ID is'")
     return logs
@@ -295,7 +295,7 @@ def _read(spoken: Members) -> Logs:
 
 FORMAT = Format(
     "Redis Sentinel",
-    ("Sentinel ID", " +", " -", "FAILOVER", "voted for"),
+    ("Sentinel ID", "Sentinel runid", " +", " -", "FAILOVER", "voted for"),
     matching(PATTERNS),
     looks,
     _read,
@@ -303,4 +303,5 @@ FORMAT = Format(
     addressed=("target",),
     model="sentinel",
     prepare=prepare,
+    older=OLDER,
 )

@@ -11,6 +11,8 @@ from conclave.systems.logs.acts import Act, Does, Evidence
 from conclave.systems.logs.event import Line
 from conclave.systems.logs.format import Found, Members
 
+NO_MAJORITY = "had the quorum of {quorum} and still lost: it also needs a majority of all the sentinels that it knows"
+
 
 def evidence(members: Members) -> Evidence:
     """The acts of all sentinels."""
@@ -43,6 +45,8 @@ def _acts(name: str, lines: Sequence[Found], counts: bool, stands: bool) -> Iter
     """Where it knows other sentinels to be: one that is replaced keeps its address."""
     up_since: Line | None = None
     before = ""
+    agreeing = 0
+    granted: set[str] = set()
     views, ends = _next(lines, ("down", "up", "odown", "switch", "start")), _next(lines, ("promote", "stand", "start"))
     for one, view, end in zip(lines, views, ends, strict=True):
         line, told = one.line, one.told
@@ -60,12 +64,16 @@ def _acts(name: str, lines: Sequence[Found], counts: bool, stands: bool) -> Iter
                     yield Act(Does.FOLLOW, line, epoch)
             case "down" | "up" | "odown":
                 up_since = None
+                if one.name == "odown":
+                    agreeing = int(told["agreeing"])
+                    yield Act(Does.SIZE, line, voters=agreeing)
             case "epoch":
                 epoch = int(told["epoch"])
                 yield Act(Does.TERM, line, epoch - 1)  # at most
                 yield Act(Does.TERM, line, epoch)
             case "stand":
                 stood, is_manual = (epoch if before == "epoch" else None), told["is_manual"] is not False
+                granted = {name}
                 needed = quorum if end == "promote" and not is_manual else 0
                 yield Act(Does.STAND, line, stood, is_whole=counts and not is_manual, needed=needed)
             case "vote" if told.get("is_shared"):
@@ -77,6 +85,7 @@ def _acts(name: str, lines: Sequence[Found], counts: bool, stands: bool) -> Iter
                 if up_since is not None and told["leader"] != name and view == "switch":
                     yield Act(Does.DISSENT, up_since, term, told["leader"])
             case "answer" if told["leader"] == name:
+                granted |= {told["sender"]} if int(told["epoch"]) == epoch else set()
                 yield Act(Does.COUNT, line, None if told.get("is_shared") else int(told["epoch"]), told["sender"])
             case "answer" if int(told["epoch"]) == epoch:
                 yield Act(Does.MISS, line, epoch, told["sender"], why=f"voted for {told['leader']}")
@@ -86,7 +95,16 @@ def _acts(name: str, lines: Sequence[Found], counts: bool, stands: bool) -> Iter
                 yield Act(Does.WIN, line, stood if is_plain else None, voters=len(places) + 1, needed=quorum)
                 stood = None
             case "abort":
-                yield Act(Does.FAIL, line, voters=len(places) + 1, needed=quorum, why="was not elected in time")
+                why = NO_MAJORITY.format(quorum=quorum) if len(granted) >= quorum > 0 else "was not elected in time"
+                yield Act(
+                    Does.FAIL,
+                    line,
+                    voters=max(len(places) + 1, agreeing, len(granted) if agreeing else 0),
+                    needed=quorum,
+                    why=why,
+                )
+            case "promote":
+                yield Act(Does.IMPLY, line, why="promoted a replica")
             case "no_replica":
                 yield Act(Does.FAIL, line, why="was elected, and found no replica to promote")
         if one.name in ("start", "switch", "abort", "no_replica", "stand"):

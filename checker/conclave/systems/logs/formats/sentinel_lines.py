@@ -28,7 +28,7 @@ PATTERNS = {
         "reset": r"\+reset-master master (?P<group>\S+)",
         "down": rf"\+sdown {PRIMARY}",
         "up": rf"-sdown {PRIMARY}",
-        "odown": rf"\+odown {PRIMARY} #quorum \d+/(?P<quorum>\d+)",
+        "odown": rf"\+odown {PRIMARY} #quorum (?P<agreeing>\d+)/(?P<quorum>\d+)",
         "epoch": r"\+new-epoch (?P<epoch>\d+)",
         "manual": r"Executing user requested (?:\w+ )?FAILOVER of '(?P<group>[^']+)'",
         "stand": rf"\+try-failover {PRIMARY}",
@@ -44,6 +44,12 @@ PATTERNS = {
         r"|set|reset|script|redirect|pubsub|cmd|link|auth)|Next failover delay",
     }.items()
 }
+OLDER = {
+    "Redis Sentinel before 3.2, which Conclave does not read": rf"Sentinel runid is {ID}"
+    rf"|\S+:\d+ voted for {ID} \d+|\+config-update-from sentinel \S+:\d+ "
+}
+"""These versions name other sentinels by their addresses."""
+
 LOOKS = re.compile(
     r"(?:^|[#*] )[+-](?:new-epoch|vote-for|elected|try-failover|promoted|switch-master|config-update)|voted for"
 )

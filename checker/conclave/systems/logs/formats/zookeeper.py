@@ -450,7 +450,7 @@ FORMAT = Format(
     (
         "quorum peer",
         "otification",
-        "propos",
+        "ropos",
         "leave FLE",
         "LOOKING",
         "LEADING",
@@ -469,4 +469,11 @@ FORMAT = Format(
     addressed=("target",),
     nobody=("-1", NO_LEADER),
     model="zookeeper",
+    older={
+        "ZooKeeper before 3.4, which Conclave does not read": (
+            r"Notification: -?\d+(?:, -?\d+, \d+, \d+, [A-Z]+, [A-Z]+, \d+"
+            r"| \(n.leader\), -?\d+ \(n.zxid\).*\(my state\))"
+            r"|, Proposed zxid = -?\d+|leave FLE instance: Leader= ?\d+, Zxid = .*My state = \w+"
+        )
+    },
 )

@@ -47,6 +47,7 @@ class _Server:
 
     def acts(self) -> Iterator[Act]:
         """All of them."""
+        leading: Act | None = None  # a notification may be stale, so it only counts if the server then follows
         for one in self.lines:
             line, told = one.line, one.told
             match one.name:
@@ -56,20 +57,25 @@ class _Server:
                 case "look":
                     yield Act(Does.STAND, line)
                     self.looks, self.own, self.vote = True, None, self.name
+                    leading = None
                 case "send" if self.looks:
                     yield from self.send(one)
                 case "hear" | "count":
                     ballot = told["leader"], number(told["zxid"]), number(told["round"])
                     yield Act(Does.HEAR if one.name == "hear" else Does.COUNT, line, other=told["sender"], its=ballot)
                     self.named.setdefault(told["leader"], set()).add(told["sender"])
+                    if told.get("state") == "LEADING" and self.looks:
+                        leading = Act(Does.IMPLY, line, other=told["leader"])
                     self.last = told if one.name == "hear" else self.last
                 case "no_answer" if self.looks:
                     self.voters.add(told["target"])
                     yield Act(Does.MISS, line, other=told["target"], voters=len(self.voters), why=SILENT)
                 case "leave":
                     yield self.win(one, told["leader"])
+                    yield Act(Does.IMPLY, line, other=told["leader"])
                     yield from [Act(Does.LEAD, line)] if told["state"] == "LEADING" else []
                 case "state" if told["state"] != "LOOKING":
+                    yield from [leading] if leading and told["state"] == "FOLLOWING" and not self.tells_end else []
                     if not self.tells_end or (self.looks and self.own is None):
                         yield self.win(one, self.name if told["state"] == "LEADING" else None)
                     elif told["state"] == "LEADING":
