@@ -63,9 +63,23 @@ class Members:
     down: tuple[str, ...] = ()
 
     @property
+    def lines(self) -> list[Found]:
+        """The lines of all members."""
+        return [line for lines in self.found.values() for line in lines]
+
+    @property
     def told(self) -> list[Told]:
         """What all lines tell."""
-        return [one.told for lines in self.found.values() for one in lines]
+        return [line.told for line in self.lines]
+
+    @property
+    def unsure(self) -> frozenset[str]:
+        """The members whose lines never say who wrote them."""
+        return frozenset(name for name, lines in self.found.items() if not any(line.told.get("me") for line in lines))
+
+    def has(self, *names: str) -> bool:
+        """Whether any line matches a pattern with one of these names."""
+        return any(line.name in names for lines in self.found.values() for line in lines)
 
 
 def matching(patterns: Mapping[str, re.Pattern[str]]) -> Callable[[Line], tuple[str, Told] | None]:

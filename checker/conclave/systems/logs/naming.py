@@ -21,7 +21,7 @@ def named(members: Members, others: Callable[[Sequence[Found]], Iterable[str]]) 
     that fits is taken: no rule relies on such names. others: the addresses that cannot be those of some lines' writer.
     """
     found = members.found
-    unnamed = [name for name, lines in found.items() if not any(one.told.get("me") for one in lines)]
+    unnamed = sorted(members.unsure, key=list(found).index)
     addresses = [address for address in members.missing if not address.startswith(UNNAMED)]
     possible = {
         name: {one for one in addresses if name in re.split("[@.:]", one)}

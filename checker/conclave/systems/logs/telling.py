@@ -5,17 +5,9 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any, TypeVar
 
-from conclave.language.network import Order
-from conclave.language.params import UNLIMITED
 from conclave.systems.logs.acts import Evidence
-from conclave.systems.logs.event import SEEN, UNTOLD, Event, Fact, Logs, What, add
+from conclave.systems.logs.event import RESTARTED, SEEN, UNTOLD, Event, Fact, Logs, What, add
 from conclave.systems.logs.format import Found, Members
-
-RAFT: Mapping[str, Any] = {"lease": False, "check_quorum": True, "order": Order.ANY, "losses": UNLIMITED}
-"""What ``models/raft.py`` is given for every system that elects as Raft does.
-
-Whether a lease has expired is not to be seen: then nothing depends on it.
-"""
 
 
 class Telling:
@@ -25,6 +17,9 @@ class Telling:
     what a line tells of the member's variables. What no earlier line has told is taken from the first that does, so
     that logs may begin anywhere.
     """
+
+    ignored: tuple[str, ...] = ()
+    """The patterns whose lines are no step, and have no method."""
 
     def __init__(self, name: str) -> None:
         self.name = name
@@ -46,6 +41,11 @@ class Telling:
         """All lines, in order."""
         for found, following in zip(lines, [*(one.name for one in lines[1:]), ""], strict=False):
             self.found, self.following = found, following
+            self.interpret(found)
+
+    def interpret(self, found: Found) -> None:
+        """Call the method for the pattern of a line."""
+        if found.name not in self.ignored:
             getattr(self, f"on_{found.name}")(found.told)
 
     def begin(self, step: str | None = None, sender: Any = None, message: Any = UNTOLD, **more: Any) -> Event:
@@ -94,6 +94,13 @@ class Telling:
         if self.leads:
             self.tell(What.ENDS, self.term, why)
         self.leads = False
+
+    def restart(self) -> None:
+        """The line shows that the member crashed and was restarted."""
+        self.end(RESTARTED)
+        self.begin("crash")
+        self.begin("restart")
+        self.tell(What.STARTS, why="again")
 
 
 Member = TypeVar("Member", bound=Telling)

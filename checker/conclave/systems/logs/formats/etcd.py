@@ -12,10 +12,11 @@ from dataclasses import replace
 from typing import Any
 
 from conclave.runs.words import listed
-from conclave.systems.logs.event import RESTARTED, SEEN, Event, Line, Logs, What
+from conclave.systems.logs.event import RESTARTED, SEEN, Line, Logs, What
 from conclave.systems.logs.format import NOTHING, Format, Members, Told, matching
 from conclave.systems.logs.formats.etcd_acts import clusters, evidence
-from conclave.systems.logs.telling import RAFT, Telling, logs_of, read_each
+from conclave.systems.logs.raft_member import RAFT, RaftMember
+from conclave.systems.logs.telling import logs_of, read_each
 
 KINDS = {"MsgVote": "VOTE", "MsgPreVote": "PRE_VOTE", "MsgApp": "APP", "MsgHeartbeat": "APP", "MsgSnap": "APP"}
 """All other messages with a higher term only tell that their sender has got there."""
@@ -97,17 +98,12 @@ LATE = 1.0
 """So many seconds a message may take, or clocks be apart, where a log begins."""
 
 
-class _Member(Telling):
+class _Member(RaftMember):
     """Makes steps of the lines of one member."""
 
     def __init__(self, name: str, cluster: _Cluster) -> None:
-        super().__init__(name)
+        super().__init__(name, cluster.names)
         self.cluster = cluster
-        self.role, self.term = "", 0
-        self.first_term: int | None = None
-        """Up to here, the member may have sent what its log does not tell."""
-        self.heard: list[tuple[Event, int]] = []
-        """All messages that it has got, and the term of each."""
         self.was_refused = False
         self.will_follow = False
         """Whether the last line has told why the member becomes a follower."""
@@ -178,7 +174,7 @@ class _Member(Telling):
             self.go_on()
             return
         self.handed_by = ""
-        self.begin("early_timeout", message=None)
+        self.time_out()
         self.before(term=term)
         if not self.role:
             self.before(role="FOLLOWER")
@@ -187,7 +183,7 @@ class _Member(Telling):
         self.why_no_more = "handed over"
 
     def on_lose_quorum(self, told: Told) -> None:
-        self.begin("early_timeout", message=None)
+        self.time_out()
         self.will_follow = True
         self.before(role="LEADER")
         self.why_no_more = "lost its majority"
@@ -195,21 +191,12 @@ class _Member(Telling):
     def on_higher(self, told: Told) -> None:
         """A member that is behind follows; who wants a vote has more to say in the next lines."""
         kind, term, sender = KINDS.get(told["kind"], "APP_RESP"), _term(told["term"]), told["sender"]
-        step = {"VOTE": "on_request", "APP": "on_leader"}.get(kind, "on_answer")
-        self.hear(step, sender, kind, term, kind == "APP_RESP" and self.cluster.terms.get(sender, 0) >= term)
+        self.receive(sender, kind, term, kind == "APP_RESP" and self.cluster.terms.get(sender, 0) >= term)
         self.before(term=_term(told["old"]))
         self.first_term = _term(told["old"]) if self.first_term is None else self.first_term
         self.will_follow = True
         if self.why_no_more != "handed over":
             self.why_no_more = f"heard of a later term from {sender}"
-
-    def hear(self, step: str, sender: str | None, kind: str, term: int, unlogged: bool = False) -> Event:
-        """The member gets a message; one from before the logs begin was sent by nobody that is known."""
-        message = {"kind": kind, "term": term}
-        event = self.begin(step, sender, message)
-        event.unlogged = unlogged
-        self.heard.append((event, term))
-        return event
 
     def on_lower(self, told: Told) -> None:
         self.seen()
@@ -227,7 +214,7 @@ class _Member(Telling):
         last = self.steps[-1] if self.steps else None
         message = {"kind": kind, "term": term} if kind == "VOTE" else {"kind": kind}
         if kind == "PRE_VOTE" or last is None or last.message != message or last.sender != told["sender"]:
-            last = self.hear("on_request", told["sender"], kind, term)
+            last = self.receive(told["sender"], kind, term + (kind == "PRE_VOTE"))
             last.message = message
             self.forget_vote(vote, term)
             self.before(term=term, voted_for=vote)
@@ -258,8 +245,7 @@ class _Member(Telling):
             return
         is_vote, term = told["kind"] == "MsgVoteResp", _term(told["term"])
         kind = "VOTE_RESP" if is_vote else "PRE_VOTE_RESP"
-        event = self.hear("on_answer", told["sender"], kind, term if is_vote else term + 1)  # it is about the next term
-        self.heard[-1] = event, term
+        event = self.receive(told["sender"], kind, term if is_vote else term + 1)
         if self.asked and self.has_stood:
             event.given["voters"] = len(self.asked) + 1
         self.before(term=term)
@@ -313,7 +299,7 @@ class _Member(Telling):
             self.seen()  # a majority has refused; or it reads its first configuration
             self.steps[-1].given.update(role="FOLLOWER", term=term, leader=None)
         else:
-            self.hear("on_leader", None, "APP", term)
+            self.receive(None, "APP", term)
 
     def on_leader(self, told: Told) -> None:
         leader, term = told["leader"], _term(told["term"])
@@ -328,7 +314,7 @@ class _Member(Telling):
             last.lines.remove(self.found.line)
             if not last.lines:  # the log begins with this line
                 self.steps.pop()
-            last = self.hear("on_leader", leader, "APP", term)
+            last = self.receive(leader, "APP", term)
             self.before(term=term)
         if last.sender is None and leader != self.name:
             last.sender = leader
@@ -362,7 +348,7 @@ class _Cluster:
         told = members.told
         ends = {(int(one[a]), int(one[b])) for one in told for a, b in ENDS if one.get(a)}
         self.ranks: Mapping[tuple[int, int], int] = {end: rank for rank, end in enumerate(sorted(ends))}
-        self.missing = members.missing
+        self.names = [*members.found, *members.missing]
         self.terms: dict[str, int] = {}
         """The last term of each member."""
         self.counted: set[tuple[str, int]] = set()
@@ -397,7 +383,7 @@ def _read(every: Members) -> Logs:
     made = read_each(members, lambda name: _Member(name, cluster))
     first = {one.name: UNKNOWN if one.first_term is None else one.first_term for one in made}
     for event, term in (one for member in made for one in member.heard):
-        event.unlogged |= event.sender in cluster.missing or (event.sender in first and term <= first[event.sender])
+        event.unlogged |= event.sender in members.missing or (event.sender in first and term <= first[event.sender])
         if event.message["kind"] == "PRE_VOTE_RESP" and any(first.values()):  # its term is not that of its sender
             begins = every.found[event.sender][0].line.time if event.sender in first else UNKNOWN
             event.unlogged |= (event.sender, event.node) in cluster.would_vote or event.time <= begins + LATE

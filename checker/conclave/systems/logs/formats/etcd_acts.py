@@ -14,7 +14,7 @@ OF_LEADERS = ("MsgVote", "MsgApp", "MsgHeartbeat", "MsgSnap")
 
 def evidence(members: Members) -> Evidence:
     """The acts of all members. Lines of a kind that no log has may have been filtered out."""
-    kinds = {one.name for lines in members.found.values() for one in lines}
+    kinds = {line.name for line in members.lines}
     shown_by = {Does.VOTE: {"ask", "request"}, Does.STAND: {"candidate"}, Does.WIN: {"candidate", "leader"}}
     roles = {one.get("role") for one in members.told}
     always = frozenset(does for does, names in shown_by.items() if names & (kinds if does is Does.VOTE else roles))

@@ -8,7 +8,7 @@ A pre-vote binds nobody, so that the election begins when it is won.
 from __future__ import annotations
 
 from bisect import bisect_left, bisect_right
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 from math import inf
 
@@ -17,7 +17,8 @@ from conclave.systems.logs.format import UNNAMED, Format, Found, Members, Told
 from conclave.systems.logs.formats.hashicorp_acts import STEPS_DOWN, evidence
 from conclave.systems.logs.formats.hashicorp_lines import OLDER, STOP, find, looks, others
 from conclave.systems.logs.naming import named
-from conclave.systems.logs.telling import RAFT, Telling, logs_of
+from conclave.systems.logs.raft_member import RAFT, RULES, RaftMember
+from conclave.systems.logs.telling import logs_of
 
 LATE = 1.0
 """So many seconds a message may take, or clocks be apart."""
@@ -26,6 +27,7 @@ MOST_VOTES = 8
 """No cluster is so large that a leader needs more."""
 
 TIME_OUTS = ("time_out", "try_again")
+DEBUG_LINES = ("ask", "needs", "granted", "denied")
 
 
 @dataclass(frozen=True)
@@ -39,14 +41,25 @@ class _Win:
     unreachable: frozenset[str]
 
 
-class _Member(Telling):
+class _Member(RaftMember):
     """Makes steps of the lines of one member."""
 
+    ignored = (
+        "configure",
+        "no_answer",
+        "would_lose",
+        "reject",
+        "replicate",
+        "peer",
+        "ask",
+        "needs",
+        "granted",
+        "denied",
+    )
+
     def __init__(self, name: str, cluster: _Cluster) -> None:
-        super().__init__(name)
+        super().__init__(name, cluster.names)
         self.cluster = cluster
-        self.role = ""
-        self.leader: str | None = None
         self.last_leader = ""
         """Who led before the member timed out."""
         self.is_time_out = True
@@ -57,8 +70,6 @@ class _Member(Telling):
         """Whether it follows in the term of its election or in the one before: which of them is not known."""
         self.to_vote = sorted(cluster.votes_of.get(name, ()), key=lambda one: -one.term)
         """The elections in which it has yet to vote; the next one last."""
-        self.stood = 0
-        """The last term in which it was a candidate."""
         self.latest: float = inf
         """The next term that one of its lines tells."""
 
@@ -70,14 +81,14 @@ class _Member(Telling):
             self.found, self.latest = one, term
             if not self.steps and one.name not in ("start", "stop"):
                 self.seen()
-            getattr(self, f"on_{one.name}")(one.told)
+            self.interpret(one)
             self.has_told_role |= one.name in ("start", "follow", "stand")
         self.vote(inf)
 
-    def infer(self, step: str, sender: str, kind: str, term: int, line: Line) -> Event:
+    def infer(self, sender: str, kind: str, term: int, line: Line) -> Event:
         """The member has got a message, of which its log has no line."""
-        event = Event(self.name, step, sender, {"kind": kind, "term": term}, time=line.time, lines=[line])
-        event.is_inferred = True
+        event = Event(self.name, RULES.get(kind, "on_answer"), sender, {"kind": kind, "term": term}, time=line.time)
+        event.lines, event.is_inferred = [line], True
         self.steps.append(event)
         self.term, self.role, self.leader = term, "FOLLOWER", None
         return event
@@ -86,7 +97,7 @@ class _Member(Telling):
         """The member casts its votes up to a term."""
         while self.to_vote and self.to_vote[-1].term <= until:
             win = self.to_vote.pop()
-            self.infer("on_request", win.name, "VOTE", win.term, win.line).sent = {"kind": "VOTE_RESP"}
+            self.infer(win.name, "VOTE", win.term, win.line).sent = {"kind": "VOTE_RESP"}
 
     def reach(self, term: int) -> None:
         """The member was in a term when it wrote the line. Anybody may have told it of that term."""
@@ -94,8 +105,8 @@ class _Member(Telling):
         if term < self.term and self.has_raced:
             self.seen().given.update(term=term, voted_for=None)
         elif term > self.term:
-            sender = next((name for name in self.cluster.names if name != self.name), self.name)
-            self.infer("on_answer", sender, "APP_RESP", term, self.found.line).unlogged = self.cluster.has_begun(term)
+            event = self.hear_term(term)
+            event.unlogged, event.is_inferred, self.leader = self.cluster.has_begun(term), True, None
         self.term, self.has_raced = term, False
 
     def follows(self, leader: str) -> None:
@@ -111,7 +122,7 @@ class _Member(Telling):
             self.has_raced = True  # a heartbeat of the leader before has arrived while it became a candidate
             return
         self.vote(term or self.term)
-        event = self.infer("on_leader", leader, "APP", term or self.term, self.found.line)
+        event = self.infer(leader, "APP", term or self.term, self.found.line)
         event.unlogged = term is None and not self.cluster.is_whole
         self.leader = leader
 
@@ -140,7 +151,7 @@ class _Member(Telling):
     def on_follow(self, told: Told) -> None:
         """A leader or a candidate gives up. A line before may have told why; else, it has heard of a later term."""
         if self.role == "LEADER":
-            self.begin("early_timeout", message=None, had={"role": "LEADER"}, has={"role": "FOLLOWER"})
+            self.time_out(had={"role": "LEADER"}, has={"role": "FOLLOWER"})
         else:
             self.seen()
         self.end(self.gives_up or "heard of a later term")
@@ -177,7 +188,7 @@ class _Member(Telling):
         self.reach(term - 1)
         win = self.cluster.won.get((self.name, term))
         voters = self.cluster.size if win is None else self.cluster.voters_at(win)
-        self.begin("early_timeout", message=None, had={"term": term - 1}, has={"term": term}, given={"voters": voters})
+        self.time_out(had={"term": term - 1}, has={"term": term}, given={"voters": voters})
         self.role, self.term, self.leader = "CANDIDATE", term, None
         self.stood = term
 
@@ -192,7 +203,7 @@ class _Member(Telling):
         if (self.role, self.term) != ("CANDIDATE", win.term):
             self.stand(win.term)
         for voter in self.cluster.voters_of[win]:
-            self.begin("on_answer", voter, {"kind": "VOTE_RESP", "term": win.term})
+            self.receive(voter, "VOTE_RESP", win.term)
         self.go_on()
         self.then(role="LEADER", term=win.term)
         self.role, self.told_term = "LEADER", win.term
@@ -231,20 +242,14 @@ class _Member(Telling):
     def on_stop(self, told: Told) -> None:
         self.end("was stopped")
 
-    def on_configure(self, told: Told) -> None:
-        """The line tells no step."""
-
-    on_no_answer = on_would_lose = on_reject = on_replicate = on_peer = on_configure
-    on_ask = on_needs = on_granted = on_denied = on_configure
-
 
 class _Cluster:
     """What the lines of all members tell together."""
 
     def __init__(self, members: Members) -> None:
         found = members.found
-        lines = [one for own in found.values() for one in own]
-        self.asks_first = _asks_first(found)
+        lines = members.lines
+        self.asks_first = _asks_first(lines)
         """Whether members hold pre-votes; None if no line tells."""
         self.wins = {name: list(_wins(name, own)) for name, own in found.items()}
         self.at = {win.line: win for wins in self.wins.values() for win in wins}
@@ -344,9 +349,8 @@ def _wins(name: str, lines: Sequence[Found]) -> Iterator[_Win]:
             term = 0
 
 
-def _asks_first(found: Mapping[str, Sequence[Found]]) -> bool | None:
+def _asks_first(lines: Sequence[Found]) -> bool | None:
     """Whether members hold pre-votes: some lines tell, and old versions have none."""
-    lines = [one for own in found.values() for one in own]
     if any("pre_vote" in one.told for one in lines):
         return True
     return False if any(one.told.keys() & {"last-leader", "is_old"} for one in lines) else None

@@ -22,9 +22,9 @@ STEPS_DOWN = {"lose_quorum": "lost its majority", "stale": "heard of a later ter
 
 def evidence(members: Members, asks_first: bool) -> Evidence:
     """The acts of all servers. asks_first: whether they may hold pre-votes."""
-    unsure = frozenset(name for name, lines in members.found.items() if not any("me" in one.told for one in lines))
-    stands = any(one.name == "stand" for lines in members.found.values() for one in lines)
-    return Evidence({name: list(_acts(lines, asks_first, stands)) for name, lines in members.found.items()}, unsure)
+    stands = members.has("stand")
+    acts = {name: list(_acts(lines, asks_first, stands)) for name, lines in members.found.items()}
+    return Evidence(acts, members.unsure)
 
 
 def _acts(lines: Sequence[Found], asks_first: bool, stands: bool) -> Iterator[Act]:
@@ -32,7 +32,7 @@ def _acts(lines: Sequence[Found], asks_first: bool, stands: bool) -> Iterator[Ac
     stood: int | None = None
     needed = voters = refusals_needed = 0
     unreachable: set[str] = set()
-    addresses = {found.told["id"]: found.told["target"] for found in lines if found.name == "ask"}
+    addresses: dict[str, str] = {found.told["id"]: found.told["target"] for found in lines if found.name == "ask"}
     denied: set[str] = set()
     for place, one in enumerate(lines):
         line, told = one.line, one.told
@@ -63,7 +63,7 @@ def _acts(lines: Sequence[Found], asks_first: bool, stands: bool) -> Iterator[Ac
             case "granted":
                 yield Act(Does.COUNT, line, other=addresses.get(told["id"]), votes=int(told["tally"]))
             case "denied":
-                voter = addresses.get(told["id"], told["id"])
+                voter = addresses.get(told["id"]) or str(told["id"])
                 denied.add(voter)
                 yield Act(Does.SIZE, line, voters=len(denied) + 1)
                 is_reached = voter not in unreachable if told["id"] in addresses else not unreachable

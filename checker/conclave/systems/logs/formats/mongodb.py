@@ -11,31 +11,28 @@ from collections import Counter
 from collections.abc import Iterator, Sequence
 from typing import Any
 
-from conclave.systems.logs.event import HEARD, RESTARTED, Event, Logs, What
+from conclave.systems.logs.event import HEARD, Logs, What
 from conclave.systems.logs.format import Format, Found, Members, Told
 from conclave.systems.logs.formats.mongodb_acts import evidence
 from conclave.systems.logs.formats.mongodb_lines import NUMBERED, OLDER, WORDS, find, looks, prepare
 from conclave.systems.logs.naming import named
-from conclave.systems.logs.telling import RAFT, Telling, logs_of, read_each
+from conclave.systems.logs.raft_member import RAFT, RaftMember
+from conclave.systems.logs.telling import logs_of, read_each
 
 
-class _Member(Telling):
+class _Member(RaftMember):
     """Makes steps of the lines of one member."""
 
+    ignored = ("self", "unfit", "hand_over", "stored_term")
+
     def __init__(self, name: str, names: Sequence[str], voters: int) -> None:
-        super().__init__(name)
-        self.names = names
+        super().__init__(name, names)
         self.voters = min(voters, len(names))
         self.role = "FOLLOWER"
         self.is_starting = False
         """Whether it has not read its term from the disk yet."""
-        self.leader: str | None = None
         self.why = ""
         """Why the member leads no more, or seeks to."""
-        self.first_term: int | None = None
-        """Up to here, the member may have sent what its log does not tell."""
-        self.heard: list[tuple[Event, int]] = []
-        """All messages that it has got, and the terms of their senders."""
 
     def read(self, lines: Sequence[Found]) -> None:
         self.term = next((term for term in map(_term_at, lines, [*lines[1:], None]) if term is not None), 0)
@@ -57,12 +54,6 @@ class _Member(Telling):
         if self.first_term is None:
             self.first_term = self.term
 
-    def get(self, step: str, sender: str, kind: str, term: int, told_in: int) -> Event:
-        """The member gets a message, which its sender has sent in a term."""
-        event = self.begin(step, sender, {"kind": kind, "term": term})
-        self.heard.append((event, told_in))
-        return event
-
     def on_start(self, told: Told) -> None:
         """Only a log file to which lines are appended tells that this is a restart."""
         if self.is_starting and self.steps[-1].step == "restart":
@@ -77,12 +68,9 @@ class _Member(Telling):
 
     def on_restart(self, told: Told) -> None:
         self.join()
-        self.end(RESTARTED)
-        self.begin("crash")
-        self.begin("restart")
+        self.restart()
         self.leader, self.role, self.is_starting = None, "FOLLOWER", True
         self.then(role="FOLLOWER", leader=None)
-        self.tell(What.STARTS, self.term, "again")
 
     def on_new(self, told: Told) -> None:
         """The member has no data: it is new, or will copy that of another one."""
@@ -91,11 +79,6 @@ class _Member(Telling):
 
     def on_config(self, told: Told) -> None:
         self.voters = min(told["voters"], len(self.names))
-
-    def on_self(self, told: Told) -> None:
-        """The line tells no step."""
-
-    on_unfit = on_hand_over = on_stored_term = on_self
 
     def on_lose(self, told: Told) -> None:
         """The member is a candidate no more; the model does not mind that it stays one."""
@@ -119,18 +102,15 @@ class _Member(Telling):
             self.before(**({} if self.is_starting else {"term": max(old, 0)}))
         self.term, self.is_starting = new, self.is_starting and not new
 
-    def hear(self, term: int) -> Event:
-        """The member follows in a later term, of which anybody may have told it."""
-        anybody = next((name for name in self.names if name != self.name), None)
-        event = self.begin("on_answer", anybody, {"kind": "APP_RESP", "term": term})
-        event.unlogged = True
-        self.leader, self.role = None, "FOLLOWER"
+    def hear(self, term: int) -> None:
+        """The member follows in a later term."""
+        self.hear_term(term)
+        self.leader = None
         self.then(term=term, role="FOLLOWER")
-        return event
 
     def on_time_out(self, told: Told) -> None:
         self.join()
-        self.begin("early_timeout", message=None, given={"voters": max(self.voters, 2) if len(self.names) > 1 else 1})
+        self.time_out(given={"voters": max(self.voters, 2) if len(self.names) > 1 else 1})
         self.before(term=self.term)
         self.then(role="PRE_CANDIDATE", leader=None)
         self.leader, self.role = None, "PRE_CANDIDATE"
@@ -173,7 +153,7 @@ class _Member(Telling):
         if not self.steps:
             self.join(role=role, leader=None, votes=[self.name], **({} if is_dry else {"voted_for": self.name}))
         kind = "PRE_VOTE_RESP" if is_dry else "VOTE_RESP"
-        event = self.get("on_answer", told["sender"], kind, term + is_dry, term)
+        event = self.receive(told["sender"], kind, term + is_dry)
         event.given["voters"] = self.voters
         if is_dry and not self.runs_next(term + 1):
             event.step = HEARD  # the dry run fails all the same, or is over
@@ -189,22 +169,18 @@ class _Member(Telling):
             return
         if told["dry"]:
             self.join()
-            step = "on_request" if term >= self.term else HEARD  # the line is written late
-            self.get(step, candidate, "PRE_VOTE", term + 1, term).sent = {"kind": "PRE_VOTE_RESP"}
+            event = self.receive(candidate, "PRE_VOTE", term + 1)
+            event.sent = {"kind": "PRE_VOTE_RESP"}
+            event.step = event.step if term >= self.term else HEARD  # the line is written late
             return
         self.join()
         last = self.steps[-1]
         if last.message == {"kind": "APP_RESP", "term": term}:
             self.go_on()
-            last.step, last.sender, last.message, last.unlogged = (
-                "on_request",
-                candidate,
-                {"kind": "VOTE", "term": term},
-                False,
-            )
-            self.heard.append((last, term))
+            last.step, last.sender, last.unlogged = "on_request", candidate, False
+            last.message = {"kind": "VOTE", "term": term}
         else:
-            last = self.get("on_request", candidate, "VOTE", term, term)
+            last = self.receive(candidate, "VOTE", term)
         last.sent = {"kind": "VOTE_RESP"}
         self.then(term=term, voted_for=candidate)
 
@@ -221,7 +197,7 @@ class _Member(Telling):
         self.join()
         if (leader, term) == (self.leader, self.term) or term < self.term:
             return
-        self.get("on_leader", leader, "APP", term, term)
+        self.receive(leader, "APP", term)
         self.leader, self.term = leader, term
         self.then(leader=leader, term=term, role="FOLLOWER")
 
@@ -230,7 +206,6 @@ class _Member(Telling):
         self.join(role="LEADER", leader=self.name)
         if told["term"] > self.term:
             self.hear(told["term"])
-            self.term = told["term"]
         self.end("a later term began")
 
     def on_lose_quorum(self, told: Told) -> None:
@@ -257,7 +232,7 @@ class _Member(Telling):
     def step_down(self, why: str) -> None:
         """A primary gives up in its term."""
         self.join(role="LEADER", leader=self.name)
-        self.begin("early_timeout", message=None)
+        self.time_out()
         self.before(role="LEADER")
         self.then(role="FOLLOWER", leader=None)
         self.leader = None
@@ -312,9 +287,8 @@ def _read(told: Members) -> Logs:
     for event, term in (one for member in made for one in member.heard):
         begins = first.get(event.sender)
         event.unlogged |= begins is None or term <= begins
-    unsure = {name for name, lines in members.found.items() if not any(one.told.get("me") for one in lines)}
-    unsure |= {name for name in members.missing if name.startswith(NUMBERED)}
-    return logs_of(made, members.missing, {**RAFT, "prevote": True}, evidence(members, frozenset(unsure)))
+    unsure = members.unsure | {name for name in members.missing if name.startswith(NUMBERED)}
+    return logs_of(made, members.missing, {**RAFT, "prevote": True}, evidence(members, unsure))
 
 
 FORMAT = Format(

@@ -22,10 +22,9 @@ STEPS_DOWN = {"higher": "heard of a later term", "lose_quorum": "lost its majori
 
 def evidence(members: Members, unsure: frozenset[str]) -> Evidence:
     """The acts of all members. unsure: the names that no line ties to an address."""
-    names = {one.name for lines in members.found.values() for one in lines}
     always = {Does.VOTE: "request", Does.STAND: "run", Does.WIN: "run"}
-    acts = {name: list(_acts(name, lines, "answer" in names)) for name, lines in members.found.items()}
-    return Evidence(acts, unsure, frozenset(does for does, name in always.items() if name in names))
+    acts = {name: list(_acts(name, lines, members.has("answer"))) for name, lines in members.found.items()}
+    return Evidence(acts, unsure, frozenset(does for does, name in always.items() if members.has(name)))
 
 
 def _acts(name: str, lines: Sequence[Found], counts: bool) -> Iterator[Act]:

@@ -66,6 +66,8 @@ AT_ONCE = 1.0
 class _Member(Telling):
     """Makes steps of the lines of one member."""
 
+    ignored = (*REASONS, "lose", "owner", "follow_owner", "renewal_fails")
+
     def __init__(self, name: str, own_id: str) -> None:
         super().__init__(name)
         self.names = name, own_id
@@ -84,9 +86,8 @@ class _Member(Telling):
             self.found = one
             if one.name in ("owner", *HOLDS):
                 self.saw_other = one.name == "owner" and one.told["owner"] not in self.names
-            if one.name not in (*REASONS, "lose", "owner", "follow_owner", "renewal_fails"):
-                getattr(self, f"on_{one.name}")(one.told)
-                self.last = one.line if one.name in OWNED else self.last
+            self.interpret(one)
+            self.last = one.line if one.name in OWNED else self.last
 
     def on_start(self, told: Told) -> None:
         if self.last is None:

@@ -14,11 +14,12 @@ from dataclasses import replace
 from math import inf
 from urllib.parse import unquote
 
-from conclave.systems.logs.event import RESTARTED, Line, Logs, What
+from conclave.systems.logs.event import Line, Logs, What
 from conclave.systems.logs.format import NOTHING, ByFile, Format, Found, Members, Told, matching
-from conclave.systems.logs.formats.rabbitmq_acts import evidence
+from conclave.systems.logs.formats.rabbitmq_acts import STEPS_DOWN, evidence
 from conclave.systems.logs.naming import named
-from conclave.systems.logs.telling import RAFT, Telling, logs_of, read_each
+from conclave.systems.logs.raft_member import RAFT, RaftMember
+from conclave.systems.logs.telling import logs_of, read_each
 
 QUEUE = r"queue '(?P<queue>[^']*)' in vhost '(?P<vhost>[^']*)':? "
 SERVER = r"\{'?[^,']*'?, ?'?(?P<sender>[^'}]+)'?\}"
@@ -68,15 +69,12 @@ def _find(line: Line) -> tuple[str, Told] | None:
 _matching = matching(PATTERNS)
 
 
-class _Member(Telling):
+class _Member(RaftMember):
     """Makes steps of the lines of one node about one queue."""
 
     def __init__(self, name: str, cluster: _Cluster) -> None:
-        super().__init__(name)
+        super().__init__(name, cluster.names)
         self.cluster = cluster
-        self.leader = ""
-        self.stood = 0
-        """The last term in which it was a candidate."""
         self.to_stand = cluster.stood.get(name, [])[::-1]
         """When others will vote for it, and in which terms; the next one last."""
 
@@ -109,7 +107,7 @@ class _Member(Telling):
             self.hear(term - 1)
             self.steps[-1].time = when
         if self.term < term:
-            self.begin("early_timeout", message=None).time = when
+            self.time_out().time = when
             self.term += 1
             self.then(role="CANDIDATE", term=self.term)
         self.stood = term
@@ -117,20 +115,13 @@ class _Member(Telling):
 
     def hear(self, term: int, sender: str | None = None) -> None:
         """The node follows in a later term, of which anybody may have told it."""
-        others = [name for name in self.cluster.names if name != self.name]
-        self.begin(
-            "on_answer", sender or next(iter(others), self.name), {"kind": "APP_RESP", "term": term}, unlogged=True
-        )
+        self.hear_term(term, sender)
         self.then(term=term, role="FOLLOWER", leader=None)
-        self.term = term
 
     def on_start(self, told: Told) -> None:
         if len(self.steps) > 1:
-            self.end(RESTARTED)
-            self.begin("crash")
-            self.begin("restart")
-            self.tell(What.STARTS, self.term, "again")
-        self.leader = ""
+            self.restart()
+        self.leader = None
 
     def on_stop(self, told: Told) -> None:
         self.end("was stopped")
@@ -143,9 +134,7 @@ class _Member(Telling):
         self.stand_until(old)
         if self.term < old:
             self.hear(old)
-        event = self.begin("on_request", candidate, {"kind": "VOTE", "term": term})
-        event.sent = {"kind": "VOTE_RESP"}
-        event.unlogged = self.cluster.may_lack(candidate, term)
+        self.receive(candidate, "VOTE", term, self.cluster.may_lack(candidate, term)).sent = {"kind": "VOTE_RESP"}
         self.before(term=old)
         self.then(term=term, voted_for=candidate, role="FOLLOWER", leader=None)
         self.term = term
@@ -166,7 +155,7 @@ class _Member(Telling):
             self.stand(term, self.found.line.time)
         votes = self.cluster.votes_for(self.name, term)
         for voter, is_told in votes:
-            self.begin("on_answer", voter, {"kind": "VOTE_RESP", "term": term}, unlogged=not is_told)
+            self.receive(voter, "VOTE_RESP", term, unlogged=not is_told)
         if not votes:
             self.go_on()
         self.steps[-max(len(votes), 1)].given["voters"] = self.cluster.voters(self.name, term)
@@ -181,7 +170,7 @@ class _Member(Telling):
     def on_hand_over(self, told: Told) -> None:
         self.seen()
         self.before(role="LEADER", term=int(told["term"]))
-        self.end("handed over")
+        self.end(STEPS_DOWN["hand_over"])
 
     def on_resume(self, told: Told) -> None:
         """Nobody has taken over."""
@@ -193,7 +182,7 @@ class _Member(Telling):
         self.stand_until(int(told["old"]))
         self.hear(int(told["term"]), told.get("sender"))
         self.before(term=int(told["old"]))
-        self.end("heard of a later term")
+        self.end(STEPS_DOWN["abdicate"])
 
     def on_give_up(self, told: Told) -> None:
         """A candidate follows in a later term."""
@@ -208,7 +197,7 @@ class _Member(Telling):
     def on_end(self, told: Told) -> None:
         """The line before has told why."""
         self.go_on()
-        self.end("stepped down")
+        self.end(STEPS_DOWN["end"])
 
     def on_lost(self, told: Told) -> None:
         """The node does not reach its leader any more."""
@@ -224,8 +213,7 @@ class _Member(Telling):
             self.seen()
             self.before(term=term)
             return
-        event = self.begin("on_leader", leader, {"kind": "APP", "term": term})
-        event.unlogged = not self.cluster.tells_of_win(leader, term)
+        self.receive(leader, "APP", term, unlogged=not self.cluster.tells_of_win(leader, term))
         self.then(term=term, leader=leader, role="FOLLOWER")
         self.leader, self.term = leader, term
 

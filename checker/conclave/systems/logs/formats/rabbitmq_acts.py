@@ -15,17 +15,17 @@ STEPS_DOWN = {"hand_over": "handed over", "abdicate": "heard of a later term", "
 
 def evidence(members: Members) -> Evidence:
     """The acts of all nodes. Only if each node of the cluster has a log do missing votes prove anything."""
-    lines = [one for found in members.found.values() for one in found]
-    unsure = frozenset(name for name, own in members.found.items() if not any("me" in one.told for one in own))
+    lines = members.lines
     sizes = {int(one.told["size"]) for one in lines if one.name == "declare"}
     nodes = {one.told["node"] for one in lines if one.name == "node"}
     ours = {*members.found, *members.ids.values()}
     is_known = bool(sizes or nodes) and sizes <= {len(members.found)} and nodes <= ours and not members.missing
     declared = min((one.line.time for one in lines if one.name == "declare"), default=0) if is_known else 0
     acts = {name: list(_acts(name, own, declared)) for name, own in members.found.items()}
-    always = frozenset({Does.WIN, *([Does.VOTE] if any(one.name in ("vote", "start") for one in lines) else [])})
-    has_wins = any(one.name in ("win", "start") for one in lines)
-    return Evidence(acts, unsure, always if has_wins else frozenset(), tuple(acts) if is_known else ())
+    always = frozenset({Does.WIN, *([Does.VOTE] if members.has("vote", "start") else [])})
+    return Evidence(
+        acts, members.unsure, always if members.has("win", "start") else frozenset(), tuple(acts) if is_known else ()
+    )
 
 
 def _acts(name: str, lines: Sequence[Found], declared: float) -> Iterator[Act]:

@@ -13,7 +13,7 @@ from typing import Any
 from conclave.language.network import Order
 from conclave.language.params import UNLIMITED
 from conclave.runs.words import listed
-from conclave.systems.logs.event import PERHAPS_AGAIN, RESTARTED, Event, Logs, What
+from conclave.systems.logs.event import PERHAPS_AGAIN, Event, Logs, What
 from conclave.systems.logs.format import UNNAMED, Format, Found, Members, Told, matching
 from conclave.systems.logs.formats.sentinel_acts import evidence
 from conclave.systems.logs.formats.sentinel_lines import OLDER, PATTERNS, UNDER_WAY, looks, prepare
@@ -29,6 +29,8 @@ PROMOTED = ("promote", "switch")
 
 class _Member(Telling):
     """Makes steps of the lines of one sentinel. Its term is the epoch of its last failover."""
+
+    ignored = ("sentinel", "away", "manual")
 
     def __init__(self, name: str, cluster: _Cluster) -> None:
         super().__init__(name)
@@ -72,10 +74,7 @@ class _Member(Telling):
 
     def on_start(self, told: Told) -> None:
         if self.steps:
-            self.end(RESTARTED)
-            self.begin("crash")
-            self.begin("restart")
-            self.tell(What.STARTS, why="again")
+            self.restart()
         else:
             self.seen()
             self.tell(What.STARTS, why=PERHAPS_AGAIN)
@@ -93,11 +92,6 @@ class _Member(Telling):
         self.seen().given["is_down"] = self.found.name != "up"
 
     on_up = on_odown = on_down
-
-    def on_sentinel(self, told: Told) -> None:
-        """Others are known from the names of the logs."""
-
-    on_away = on_manual = on_sentinel
 
     def on_epoch(self, told: Told) -> None:
         """Its own election, that of another one, or news: the next lines tell."""
@@ -197,7 +191,7 @@ class _Cluster:
 
     def __init__(self, members: Members) -> None:
         self.names = [*members.found, *members.missing]
-        lines = [one for found in members.found.values() for one in found]
+        lines = members.lines
         of_servers = sorted((one for one in lines if one.told.get("host")), key=lambda one: one.name in PROMOTED)
         places = dict.fromkeys((one.told["host"], one.told["port"]) for one in of_servers)
         self.servers = {place: number for number, place in enumerate(places)}
@@ -257,11 +251,7 @@ def _others(lines: Sequence[Found], every: Sequence[Told]) -> Iterator[str]:
 
 def _nameless(members: Members) -> list[str]:
     known = {name for one in members.told for name in one.values()}
-    return [
-        name
-        for name, lines in members.found.items()
-        if name not in known and not any("me" in one.told for one in lines)
-    ]
+    return sorted(members.unsure - known)
 
 
 def _read(spoken: Members) -> Logs:

@@ -17,14 +17,13 @@ NO_MAJORITY = "had the quorum of {quorum} and still lost: it also needs a majori
 def evidence(members: Members) -> Evidence:
     """The acts of all sentinels."""
     found = members.found
-    unsure = frozenset(name for name, lines in found.items() if not any("me" in one.told for one in lines))
-    counts = any(one.name in ("answer", "start") for lines in found.values() for one in lines)
-    stands = any(one.name == "stand" for lines in found.values() for one in lines)
+    counts, stands = members.has("answer", "start"), members.has("stand")
     met = {name: {one.told["sender"] for one in lines if one.name == "sentinel"} for name, lines in found.items()}
     is_known = all(lines[0].name == "start" and met[name] == set(found) - {name} for name, lines in found.items())
     acts = {name: list(_acts(name, lines, counts, stands)) for name, lines in found.items()}
-    always = frozenset({Does.VOTE} if any(one.name == "vote" for lines in found.values() for one in lines) else ())
-    return Evidence(acts, unsure, always, tuple(found) if is_known and not members.missing else (), term="epoch")
+    always = frozenset({Does.VOTE} if members.has("vote") else ())
+    voters = tuple(found) if is_known and not members.missing else ()
+    return Evidence(acts, members.unsure, always, voters, term="epoch")
 
 
 def _next(lines: Sequence[Found], names: Sequence[str]) -> list[str]:

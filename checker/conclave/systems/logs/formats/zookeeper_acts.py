@@ -15,10 +15,9 @@ from conclave.systems.logs.format import Found, Members, Told
 
 def evidence(members: Members) -> Evidence:
     """The acts of all servers that vote."""
-    by_majority = not any(one.name == "weights" for lines in members.found.values() for one in lines)
+    by_majority = not members.has("weights")
     acts = {name: list(_Server(name, lines, by_majority).acts()) for name, lines in members.found.items()}
-    unsure = frozenset(name for name, lines in members.found.items() if not any(one.told.get("me") for one in lines))
-    return Evidence(acts, unsure, term="epoch")
+    return Evidence(acts, members.unsure, term="epoch")
 
 
 def number(told: str) -> int:
