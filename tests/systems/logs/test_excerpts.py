@@ -69,7 +69,7 @@ NAMES_LEADER = {
 def test_a_wrong_leader_is_never_confirmed(tmp_path: Path, system: str) -> None:
     places = matches(system, NAMES_LEADER[system])
     statuses, confirmed = [], []
-    for sample, member, index, match in some(places, 5):
+    for sample, member, index, match in places if system == "rabbitmq" else some(places, 5):
         logs = HEALTHY[sample]
         following = [re.search(NAMES_LEADER[system], line) for line in logs[member][index + 1 : index + 3]]
         if system == "rabbitmq" and any(following):
@@ -81,6 +81,18 @@ def test_a_wrong_leader_is_never_confirmed(tmp_path: Path, system: str) -> None:
             confirmed += [(sample, member, index, wrong)] if statuses[-1] == 0 else []
     assert statuses and not confirmed
     assert 1 in statuses or system in ("consul", "nomad", "zookeeper")  # their lines name no term
+
+
+def test_a_leader_that_names_another_leader_is_never_confirmed(tmp_path: Path) -> None:
+    logs = HEALTHY["consul-leader-leaves"]
+    own_address = re.search(r"Node at (\S+)", "".join(logs["n2"]))[1]
+    places = matches("consul", rf"from=(?P<sender>\S+) leader={own_address}")
+    places = [place for place in places if place[:2] == ("consul-leader-leaves", "n2")]
+    for sample, member, index, match in some(places, 4):
+        log = list(logs[member])
+        log[index] = match.string.replace(own_address, match["sender"])
+        assert judged(sample, logs | {member: log}, tmp_path)[0] == 2, index
+    assert places
 
 
 IMPLIES_LEADER = [

@@ -114,11 +114,8 @@ class _Member(RaftMember):
         if leader == self.leader and self.role == "FOLLOWER":
             return
         term = self.cluster.term_of(leader, self.found.line.time, self.term, self.latest)
-        if (
-            term is None
-            and self.stood == self.term
-            and any(one.term < self.term for one in self.cluster.wins.get(leader, ())[:1])
-        ):
+        may_race = self.stood == self.term and self.role != "LEADER"
+        if term is None and may_race and any(one.term < self.term for one in self.cluster.wins.get(leader, ())[:1]):
             self.has_raced = True  # a heartbeat of the leader before has arrived while it became a candidate
             return
         self.vote(term or self.term)
