@@ -16,7 +16,7 @@ from dataclasses import dataclass
 from functools import partial
 
 from conclave.base.deadline import Deadline
-from conclave.checking.engine import ask
+from conclave.checking.ask import ask
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.runs.request import Request
 from conclave.runs.verdict import Outcome, Verdict

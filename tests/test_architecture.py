@@ -60,6 +60,36 @@ def test_the_compiler_reads_the_core_language_alone() -> None:
         assert not re.search(r"^\s*(import ast\b|from ast )|\.syntax\b|\.tree\b", path.read_text(), re.M), path.name
 
 
+def run_time_imports(node: ast.AST) -> Iterator[str]:
+    """The dotted names that are imported below a node, also inside functions, but not for type checking alone."""
+    if isinstance(node, ast.Import):
+        yield from (alias.name for alias in node.names)
+    elif isinstance(node, ast.ImportFrom):
+        assert node.level == 0, "imports are absolute"
+        yield from (f"{node.module}.{alias.name}" for alias in node.names)
+    elif isinstance(node, ast.If) and ast.unparse(node.test) == "TYPE_CHECKING":
+        for statement in node.orelse:
+            yield from run_time_imports(statement)
+    elif not isinstance(node, ast.expr):
+        for child in ast.iter_child_nodes(node):
+            yield from run_time_imports(child)
+
+
+def test_no_modules_import_each_other_in_a_cycle_at_run_time() -> None:
+    paths = {
+        ".".join(path.relative_to(PACKAGE.parent).with_suffix("").parts).removesuffix(".__init__"): path
+        for folder in (PACKAGE, *(PACKAGE / name for name in CONTENT))  # glob does not follow symbolic links
+        for path in folder.glob("**/*.py")
+    }
+    imported = {
+        module: {name if name in paths else name.rpartition(".")[0] for name in run_time_imports(ast.parse(text))}
+        for module, path in paths.items()
+        if (text := path.read_text())
+    }
+    assert "conclave.checking.sizing" in imported["conclave.checking.ask"]  # an import inside a function
+    TopologicalSorter(imported).prepare()
+
+
 def test_the_front_end_and_the_compiler_have_no_circles_of_imports() -> None:
     paths = [*PACKAGE.glob("frontend/*.py"), *PACKAGE.glob("compiler/*.py")]
     needs = {

@@ -10,7 +10,7 @@ import time
 import pytest
 
 from conclave.base.deadline import Deadline, GaveUp, Interrupted, keep_going, time_limit, until
-from conclave.checking.engine import ask
+from conclave.checking.ask import ask
 from conclave.models.bully import Bully
 from conclave.runs.request import Request
 from conclave.runs.verdict import Outcome, Run

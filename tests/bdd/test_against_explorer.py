@@ -14,7 +14,7 @@ from conclave.bdd.claims import about_states
 from conclave.bdd.confirm import Script
 from conclave.bdd.prover import Proved, Prover
 from conclave.bdd.subject import Subject
-from conclave.checking.engine import ask
+from conclave.checking.ask import ask
 from conclave.checking.find_model import find_model, mistakes
 from conclave.compiler.compile import compile_model
 from conclave.language.parameter_words import parameters_of_call

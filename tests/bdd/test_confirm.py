@@ -14,7 +14,7 @@ from conclave.bdd.confirm import Script
 from conclave.bdd.proof import Diagram
 from conclave.bdd.prover import Proved, Prover
 from conclave.bdd.subject import subject_of
-from conclave.checking.engine import ask
+from conclave.checking.ask import ask
 from conclave.checking.verify_certificate import check_certificate
 from conclave.liveness.resolve import resolved
 from conclave.models.bully import Bully

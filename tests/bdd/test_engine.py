@@ -15,7 +15,7 @@ from conclave.bdd.attempt import Attempt
 from conclave.bdd.diagrams import Relation
 from conclave.bdd.encoding import Encoding
 from conclave.checking import diagram_verdicts
-from conclave.checking.engine import ask
+from conclave.checking.ask import ask
 from conclave.checking.find_model import find_model
 from conclave.compiler.compile import compile_model
 from conclave.models.bully import Bully

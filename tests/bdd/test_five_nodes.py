@@ -7,7 +7,7 @@ import pytest
 from conclave import Election, rule, when
 from conclave.bdd.prover import Prover
 from conclave.bdd.subject import subject_of
-from conclave.checking.engine import ask
+from conclave.checking.ask import ask
 from conclave.liveness.resolve import resolved
 from conclave.models.bully import Bully, Kind, Phase
 from conclave.models.ring import Ring

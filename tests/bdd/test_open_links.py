@@ -7,7 +7,7 @@ from random import Random
 import pytest
 
 from conclave.base.deadline import Deadline
-from conclave.checking.engine import ask
+from conclave.checking.ask import ask
 from conclave.runs.request import Request
 from conclave.runs.verdict import Outcome
 from tests.random_cases import large

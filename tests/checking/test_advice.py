@@ -6,7 +6,7 @@ import pytest
 
 from conclave import Bool, Election, Map, Model, Network, Optional, Range, check, fault, receive, rule, when
 from conclave.base.errors import ModelMistake
-from conclave.checking.engine import ask
+from conclave.checking.ask import ask
 from conclave.checking.find_model import shipped
 from conclave.runs.request import Request
 from conclave.search.symmetry import alike_search

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from conclave.checking.engine import ask
+from conclave.checking.ask import ask
 from conclave.checking.suites.compare import bounds_of
 from conclave.models.bully import Beginning, Bully
 from conclave.models.ring import Beginning as RingBeginning

@@ -25,7 +25,7 @@ from conclave import (
     when,
     within,
 )
-from conclave.checking.engine import ask
+from conclave.checking.ask import ask
 from conclave.checking.simplify_counterexample import retold
 from conclave.errors import ModelMistake
 from conclave.runs.request import Request

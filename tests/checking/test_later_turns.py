@@ -12,7 +12,7 @@ import pytest
 from conclave import Map, Model, Network, Range, eventually, invariant, receive, rule, temporal, when
 from conclave.base.deadline import Deadline
 from conclave.checking import companion, later_turns
-from conclave.checking.engine import ask
+from conclave.checking.ask import ask
 from conclave.checking.engines import auto
 from conclave.checking.find_model import find_model
 from conclave.checking.suites.worker_results import to_bytes

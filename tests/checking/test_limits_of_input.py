@@ -8,7 +8,7 @@ from conclave import Model, Range, Var, atom, check, implies, next_, rule, tempo
 from conclave.base.deadline import Deadline
 from conclave.base.errors import ModelMistake, UsageError
 from conclave.checking import simplify_counterexample
-from conclave.checking.engine import ask
+from conclave.checking.ask import ask
 from conclave.checking.suites.toml_values import read_toml
 from conclave.models.bully import Bully
 from conclave.runs.request import Request

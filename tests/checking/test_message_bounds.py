@@ -9,7 +9,7 @@ from itertools import permutations
 import pytest
 
 from conclave import receive, when
-from conclave.checking.engine import ask
+from conclave.checking.ask import ask
 from conclave.checking.message_bounds import costs_of, count_of, goal_of, messages_of
 from conclave.checking.suites.compare import bounds_of
 from conclave.language.model import Model

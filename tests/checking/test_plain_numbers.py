@@ -7,7 +7,7 @@ from random import Random
 
 import pytest
 
-from conclave.checking.engine import ask
+from conclave.checking.ask import ask
 from conclave.runs.request import Request
 from conclave.runs.verdict import Outcome
 from tests.checking.plain_numbers import Found, Plain, Written

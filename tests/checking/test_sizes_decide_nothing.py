@@ -6,7 +6,7 @@ from random import Random
 
 import pytest
 
-from conclave.checking.engine import ask
+from conclave.checking.ask import ask
 from conclave.runs.request import Request
 from conclave.runs.verdict import Outcome
 from tests.random_models import RandomModel

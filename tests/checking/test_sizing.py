@@ -31,7 +31,8 @@ from conclave import (
     when,
 )
 from conclave.base.errors import ModelMistake
-from conclave.checking.engine import ask, engines
+from conclave.checking.ask import ask
+from conclave.checking.engine import engines
 from conclave.command.main import main
 from conclave.runs.interpreter import Interpreter
 from conclave.runs.request import Request

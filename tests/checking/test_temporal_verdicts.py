@@ -28,7 +28,7 @@ from conclave import (
     within,
 )
 from conclave.base.errors import ModelMistake, UsageError
-from conclave.checking.engine import ask
+from conclave.checking.ask import ask
 from conclave.counterexamples.confirm import confirm_lasso
 from conclave.language.network import Order
 from conclave.language.steps import Step

@@ -8,7 +8,7 @@ from __future__ import annotations
 import pytest
 
 from conclave import Crashes, Map, Model, Range, Var, invariant, rule, when
-from conclave.checking.engine import ask
+from conclave.checking.ask import ask
 from conclave.runs.request import Request
 
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from conclave import Bool, Election, Map, Network, Optional, Range, Timer, Var, receive, rule, when
-from conclave.checking.engine import ask
+from conclave.checking.ask import ask
 from conclave.checking.simplify_counterexample import retold
 from conclave.language.model import Model
 from conclave.language.params import UNLIMITED

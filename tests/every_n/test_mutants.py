@@ -13,8 +13,8 @@ import z3
 
 from conclave.base.deadline import Deadline
 from conclave.base.errors import ConclaveError
+from conclave.checking.ask import ask
 from conclave.checking.comparing.mutants import mutants_of
-from conclave.checking.engine import ask
 from conclave.checking.find_model import find_model
 from conclave.every_n.invariants.goals import goal_of
 from conclave.every_n.invariants.proof import Gap

@@ -18,7 +18,7 @@ from conclave import (
     temporal,
     when,
 )
-from conclave.checking.engine import ask
+from conclave.checking.ask import ask
 from conclave.runs.request import Request
 from conclave.runs.verdict import Outcome
 

@@ -13,7 +13,7 @@ from typing import Any
 
 import pytest
 
-from conclave.checking.engine import ask
+from conclave.checking.ask import ask
 from conclave.checking.find_model import find_model
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.runs.choose import state_properties

@@ -8,7 +8,7 @@ from typing import Any
 import pytest
 
 from conclave import Set
-from conclave.checking.engine import ask
+from conclave.checking.ask import ask
 from conclave.models.raft_log import RaftLog
 from conclave.runs.request import Request
 from tests.models.raft_log_messages import RaftLogMessages

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from conclave.checking.engine import ask
+from conclave.checking.ask import ask
 from conclave.language.model import Model
 from conclave.runs.request import Request
 from conclave.runs.verdict import Outcome, Run

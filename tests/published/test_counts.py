@@ -12,7 +12,7 @@ from typing import Any
 
 import pytest
 
-from conclave.checking.engine import ask
+from conclave.checking.ask import ask
 from conclave.runs.request import Request
 from conclave.runs.verdict import Outcome
 from tests.published.figures import Published

@@ -21,7 +21,7 @@ from conclave import (
 )
 from conclave import within as bound
 from conclave.base.errors import ModelMistake
-from conclave.checking.engine import ask
+from conclave.checking.ask import ask
 from conclave.runs.request import Request
 from conclave.runs.verdict import Outcome, Run
 from tests.compiler.comparing import difference

@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 
 from conclave.base.errors import UsageError
-from conclave.checking.engine import ask
+from conclave.checking.ask import ask
 from conclave.checking.find_model import find_model, forget_edited
 from conclave.native import assembly, layout
 from conclave.runs.request import Request

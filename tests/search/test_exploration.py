@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 
 from conclave.base.errors import UsageError
-from conclave.checking.engine import ask
+from conclave.checking.ask import ask
 from conclave.checking.find_model import find_model
 from conclave.checking.state_verdicts import run_of, why_stopped
 from conclave.language.model import Model

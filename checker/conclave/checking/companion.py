@@ -24,7 +24,7 @@ from conclave.base.cores import usable_cores
 from conclave.base.deadline import Deadline
 from conclave.base.errors import ConclaveError
 from conclave.base.waiting import LOOK
-from conclave.checking.engine import ask
+from conclave.checking.ask import ask
 from conclave.checking.find_model import loaded_from, models_in_file
 from conclave.runs.progress import Progress
 from conclave.runs.request import Request

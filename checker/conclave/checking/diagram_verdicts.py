@@ -15,7 +15,7 @@ from conclave.bdd.queues import COUNTS
 from conclave.bdd.subject import Subject, room_for, subject_of
 from conclave.bdd.variables import Unsupported
 from conclave.checking.certificates import put_certificate
-from conclave.checking.engines.bdd import CONFIRMS, DIAGRAMS, EXACTLY, WITH_SETS
+from conclave.checking.engine import CONFIRMS, DIAGRAMS, EXACTLY, WITH_SETS
 from conclave.checking.state_verdicts import left_out_of
 from conclave.checking.temporal_verdicts import mistakes_of
 from conclave.checking.unknown_verdicts import STOPPED_AT_ERROR, not_compiled

@@ -11,7 +11,8 @@ from dataclasses import replace
 
 from conclave.base.deadline import Deadline
 from conclave.checking.companion import HEAD_START, Companion, Found
-from conclave.checking.engines.bdd import CONFIRMS, DIAGRAMS, has_diagrams
+from conclave.checking.engine import CONFIRMS, DIAGRAMS
+from conclave.checking.engines.bdd import has_diagrams
 from conclave.runs.forecast import Forecast
 from conclave.runs.progress import Progress
 from conclave.runs.request import Request

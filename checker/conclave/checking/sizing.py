@@ -12,8 +12,7 @@ from dataclasses import replace
 
 from conclave.base.deadline import GaveUp, until
 from conclave.base.errors import ModelMistake
-from conclave.checking.engine import AUTO, EXPLORER, engines
-from conclave.checking.engines.bdd import DIAGRAMS
+from conclave.checking.engine import AUTO, DIAGRAMS, EXPLORER, engines
 from conclave.checking.growth_words import growth_in_words
 from conclave.checking.open_types import demand_not_listed
 from conclave.checking.unknown_verdicts import nothing_known

@@ -7,7 +7,8 @@ from contextlib import suppress
 
 from conclave.base.deadline import Deadline, GaveUp
 from conclave.base.errors import ConclaveError, ModelMistake
-from conclave.checking.engine import EXPLORER, answer_of
+from conclave.checking.ask import answer_of
+from conclave.checking.engine import EXPLORER
 from conclave.language.model import Model
 from conclave.runs.request import Request
 

@@ -54,7 +54,8 @@ def check(
     """
     from conclave.base.deadline import Deadline
     from conclave.base.errors import UsageError
-    from conclave.checking.engine import AUTO, ask, options_of_engines
+    from conclave.checking.ask import ask
+    from conclave.checking.engine import AUTO, options_of_engines
     from conclave.checking.simplify_counterexample import retold
     from conclave.checking.sizing import with_needed_sizes
     from conclave.language.warnings import issue

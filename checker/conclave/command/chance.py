@@ -41,7 +41,7 @@ def add_to(commands: Any) -> None:
 
 def run(chosen: argparse.Namespace) -> int:
     """Do it; the exit status."""
-    from conclave.checking.engine import ask
+    from conclave.checking.ask import ask
     from conclave.checking.find_model import find_model
     from conclave.command.progress import load_kernels, watching
     from conclave.command.show import show_run

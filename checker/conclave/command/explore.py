@@ -34,7 +34,7 @@ def add_to(commands: Any) -> None:
 def run(chosen: argparse.Namespace) -> int:
     """Do it until interrupted; the exit status."""
     from conclave.base.errors import UsageError
-    from conclave.checking.engine import ask
+    from conclave.checking.ask import ask
     from conclave.checking.find_model import find_model
     from conclave.checking.simplify_counterexample import retold
     from conclave.checking.sizing import fitted

@@ -12,7 +12,8 @@ from typing import Any
 
 from conclave.base.deadline import Deadline, GaveUp, time_limit
 from conclave.base.errors import UsageError
-from conclave.checking.engine import AUTO, EXPLORER, ask, engines
+from conclave.checking.ask import ask
+from conclave.checking.engine import AUTO, EXPLORER, engines
 from conclave.command.common import DIFFERENT, EXPECTED, add_configuration
 from conclave.command.since_last import Last, findings_of
 from conclave.command.watch import add_watch

@@ -12,7 +12,7 @@ import hashlib
 from collections.abc import Iterator, Sequence
 from itertools import pairwise
 from pathlib import Path
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 import numpy as np
 from numpy.typing import NDArray
@@ -27,7 +27,9 @@ from conclave.search.disk.checkpoint import Checkpoint, Identity
 from conclave.search.disk.files import RowFile, Words
 from conclave.search.memory.label_kinds import Kinds
 from conclave.search.memory.search_problem import SearchProblem
-from conclave.search.persistence import Source
+
+if TYPE_CHECKING:
+    from conclave.search.persistence import Source
 
 FEW = 2_000_000
 """So many transitions are followed again rather than trusted: that takes less than a second."""

@@ -12,8 +12,8 @@ from conclave import Map, Model, Param, Range, invariant, rule, when
 from conclave.base.deadline import Deadline, time_limit
 from conclave.base.errors import ConclaveError
 from conclave.checking import companion, later_turns, state_verdicts
+from conclave.checking.ask import ask
 from conclave.checking.companion import Found
-from conclave.checking.engine import ask
 from conclave.checking.engines import auto
 from conclave.checking.engines.auto import SideBySide
 from conclave.checking.engines.explorer import ExplorerEngine

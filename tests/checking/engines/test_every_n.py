@@ -6,7 +6,7 @@ import pytest
 
 from conclave.base.deadline import Deadline
 from conclave.base.errors import ModelMistake
-from conclave.checking.engine import ask
+from conclave.checking.ask import ask
 from conclave.models.bully import Bully
 from conclave.models.raft_members import RaftMembers
 from conclave.runs.request import Request

@@ -12,7 +12,7 @@ import pytest
 from conclave import Anything, Bool, Map, Model, Permutations, Range, Var, fault, invariant, rule, when
 from conclave.base.deadline import Deadline
 from conclave.base.errors import ModelMistake, UsageError
-from conclave.checking.engine import ask
+from conclave.checking.ask import ask
 from conclave.checking.engines import simulate
 from conclave.checking.engines.simulate import _initial_state
 from conclave.language.model import Model as AnyModel

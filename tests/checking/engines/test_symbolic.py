@@ -7,7 +7,7 @@ from random import Random
 
 import pytest
 
-from conclave.checking.engine import ask
+from conclave.checking.ask import ask
 from conclave.checking.temporal_verdicts import decide
 from conclave.compiler.compile import compile_model
 from conclave.counterexamples.confirm import confirm_lasso

@@ -9,7 +9,7 @@ from types import ModuleType
 
 import pytest
 
-from conclave.checking.engine import ask
+from conclave.checking.ask import ask
 from conclave.checking.suites import cross_check as module
 from conclave.checking.suites.compare import compare, compare_opinions
 from conclave.checking.suites.cross_check import DEFINITE, contradictions, opinions_on

@@ -9,7 +9,7 @@ import pytest
 
 from conclave import Bool, Map, Model, Param, Range, Record, Set, Var, ever, invariant, lemma, rule, when
 from conclave.base.errors import ModelMistake, UsageError
-from conclave.checking.engine import ask
+from conclave.checking.ask import ask
 from conclave.every_n.invariants.proof import Gap
 from conclave.every_n.prover import Prover
 from conclave.every_n.translation.calls import BUILTINS

@@ -7,7 +7,7 @@ import z3
 
 from conclave import Anything, Bool, Counter, Map, Model, Network, Param, Range, Var, invariant, receive, rule, when
 from conclave.base.errors import ModelMistake
-from conclave.checking.engine import ask
+from conclave.checking.ask import ask
 from conclave.every_n.prover import Prover
 from conclave.every_n.translation import frames
 from conclave.every_n.translation.steps import rules_of

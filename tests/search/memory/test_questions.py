@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 
 from conclave import Model, Range, Var, fault, invariant, rule, when
-from conclave.checking.engine import ask
+from conclave.checking.ask import ask
 from conclave.language.properties import Property, Scope
 from conclave.runs.request import Request
 from conclave.runs.verdict import Outcome

@@ -29,11 +29,12 @@ from conclave.native.compiled import Native, compile_native
 from conclave.native.kernels.structs import CROWDED, EXPAND, MOST_GROUPS
 from conclave.search.memory import memory_search as module
 from conclave.search.memory import sleep_sets as commuting_module
-from conclave.search.memory.growth import done, make_room, refill
+from conclave.search.memory.growth import done, refill
 from conclave.search.memory.memory_search import MemorySearch
 from conclave.search.memory.search_problem import SearchProblem
 from conclave.search.memory.sleep_sets import Footprint, commuting, footprints_of
 from conclave.search.memory.state_graph import build_graph
+from conclave.search.memory.tree_migration import make_room
 from conclave.search.search import Status
 from tests.random_cases import cases
 from tests.random_models import model_of

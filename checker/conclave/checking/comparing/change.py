@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 
+from conclave.checking.ask import ask
 from conclave.checking.comparing.difference import BehaviorDifference, Tree, difference
-from conclave.checking.engine import ask
 from conclave.checking.simplify_counterexample import retold
 from conclave.runs.request import Request
 from conclave.runs.verdict import Outcome, Run, Verdict

@@ -19,10 +19,10 @@ from conclave.base.cores import usable_cores
 from conclave.base.deadline import Deadline, GaveUp, NoProcessor, time_limit, uninterrupted
 from conclave.base.errors import ModelMistake, UsageError
 from conclave.base.sent_files import here
+from conclave.checking.ask import ask
 from conclave.checking.comparing.difference import BehaviorDifference, difference
 from conclave.checking.comparing.mutants import Mutant
 from conclave.checking.comparing.observations import words_of
-from conclave.checking.engine import ask
 from conclave.checking.find_model import files_read, find_model
 from conclave.checking.sizing import fitted
 from conclave.checking.suites.check_suites import processes_for

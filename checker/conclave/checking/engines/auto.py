@@ -15,9 +15,9 @@ from functools import partial
 
 from conclave.base.deadline import Deadline, GaveUp, end_alarm, keep_going
 from conclave.base.errors import ConclaveError
+from conclave.checking.ask import ask
 from conclave.checking.companion import LEAST_MEMORY, Companion, Found, has_room
-from conclave.checking.engine import AUTO, EXPLORER, Engine, ask, engines
-from conclave.checking.engines.bdd import DIAGRAMS
+from conclave.checking.engine import AUTO, DIAGRAMS, EXPLORER, Engine, engines
 from conclave.checking.engines.explorer import ExplorerEngine
 from conclave.checking.engines.symbolic import TRY_PROOFS, BoundedSearchEngine
 from conclave.checking.later_turns import LaterTurns

@@ -5,14 +5,10 @@ from __future__ import annotations
 from importlib.util import find_spec
 
 from conclave.base.errors import UsageError
-from conclave.checking.engine import Engine
+from conclave.checking.engine import DIAGRAMS, Engine
 from conclave.checking.engines.symbolic import CERTIFICATE
 from conclave.runs.request import Request
 from conclave.runs.verdict import Run
-
-DIAGRAMS = "bdd"
-WITH_SETS, EXACTLY, CONFIRMS = "decision diagrams, links as sets", "decision diagrams, exact", "Z3 confirms a proof"
-"""What the engine says that it is at."""
 
 
 def has_diagrams() -> bool:

@@ -17,7 +17,8 @@ from conclave.base.deadline import uninterrupted
 from conclave.base.errors import ConclaveError, ModelMistake, Position, UsageError
 from conclave.base.parent import end_with_parent
 from conclave.base.sent_files import as_sent
-from conclave.checking.engine import EXPLORER, ask
+from conclave.checking.ask import ask
+from conclave.checking.engine import EXPLORER
 from conclave.checking.find_model import files_read, find_model
 from conclave.checking.suites.compare import Checked, compare, compare_opinions
 from conclave.checking.suites.suite import UNTIL, Configuration

@@ -6,7 +6,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 
 from conclave.base.deadline import Deadline
-from conclave.checking.engine import ask
+from conclave.checking.ask import ask
 from conclave.checking.engine import engines as known_engines
 from conclave.language.properties import NO_MODEL_ERROR, Scope
 from conclave.runs.choose import choose, state_properties

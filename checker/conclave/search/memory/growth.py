@@ -39,13 +39,8 @@ def done(chore: Chore) -> bool:
             return bool(end.value)
 
 
-def make_room(search: MemorySearch) -> Chore:
-    """Let grow what has to; false if there is no memory, or no number, for what the next round may find."""
-    from conclave.search.memory.tree_migration import make_names
-
-    rows = rows_of_a_batch(search)
-    if not (yield from make_names(search, rows)):
-        return False
+def grow(search: MemorySearch, rows: int) -> bool:
+    """Grow the dictionaries by ``rows``, and the buckets, as needed; false if memory or state numbers run out."""
     if not search.tree.grow(rows, (search.limit - search.memory) // 2, growth_of(search)):
         return False
     incoming = _incoming(search)

@@ -18,7 +18,7 @@ from conclave.native.kernels import structs
 from conclave.runs.memory_limit import searchable_memory
 from conclave.search.memory.buckets import MOST_IN_A_SHARD, Buckets
 from conclave.search.memory.edge_log import EdgeLog
-from conclave.search.memory.growth import Chore, done, make_room, refill
+from conclave.search.memory.growth import Chore, done, refill
 from conclave.search.memory.label_kinds import Kinds
 from conclave.search.memory.memory import release, reserve
 from conclave.search.memory.numbering import Numbering
@@ -28,7 +28,7 @@ from conclave.search.memory.shape import plain_shape
 from conclave.search.memory.shard import Shard
 from conclave.search.memory.team import Team
 from conclave.search.memory.tree import Tree
-from conclave.search.memory.tree_migration import reshape
+from conclave.search.memory.tree_migration import make_room, reshape
 from conclave.search.memory.tree_tuning import MOST_NODES, TO_COME
 from conclave.search.search import Search, Status
 

@@ -9,7 +9,7 @@ from numpy.typing import NDArray
 
 from conclave.base.deadline import uninterrupted
 from conclave.native.kernels import structs
-from conclave.search.memory.growth import Chore, growth_of, rows_of_a_batch
+from conclave.search.memory.growth import Chore, grow, growth_of, rows_of_a_batch
 from conclave.search.memory.memory import reserve, trim
 from conclave.search.memory.shape import ROOT_BITS, Shape, nibbles_of_root, plain_shape
 from conclave.search.memory.tree import Tree
@@ -53,6 +53,12 @@ def reshape(search: MemorySearch, waste: int, is_early: bool) -> Chore:
         narrow_roots(search)
         trim()  # of samples, and of what compiling took
     return True
+
+
+def make_room(search: MemorySearch) -> Chore:
+    """Prepare for what the next round may find: reshape the tree if needed, then grow. False if that is impossible."""
+    rows = rows_of_a_batch(search)
+    return (yield from make_names(search, rows)) and grow(search, rows)
 
 
 def make_names(search: MemorySearch, room: int) -> Chore:
