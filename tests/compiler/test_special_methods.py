@@ -17,6 +17,7 @@ from tests.random_cases import cases
 DEFINITIONS = f"""{IMPORTS}
 WEIGHT = defaultdict(lambda: 1, {{0: 2}})
 VOTES = Counter([0, 0, 2])
+LAYERS = ChainMap({{0: 1}}, {{0: 2, 1: 3}})
 
 
 class Right(IntFlag):
@@ -127,6 +128,7 @@ def test_random_classes_behave_as_in_python_or_are_refused() -> None:
         "self.out = Coded.ONE + Coded.ONE.value",
         "self.out = Ordered(self.x, True).term + Ordered(0, True)._replace(term=3).term",
         "clock = Clock(self.x)\nclock += 2\nself.out = sum([1, 2], clock).time",
+        "self.out = LAYERS.get(self.x, 0) + sum(LAYERS.values()) + len(LAYERS)",
         "self.out = CONFIG.quorum() + CONFIG.size",
         "self.out = size_as_key(frozenset(self.s))",
     ],

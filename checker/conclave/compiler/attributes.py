@@ -109,9 +109,10 @@ def _of_opaque(run: Evaluator, constant: Opaque, name: str, node: Node) -> Any:
     """The author's methods are inlined, those of the built-in base are the compiler's, and Python computes the rest."""
     value, cls = constant.value, type(constant.value)
     member = inspect.getattr_static(value, name, None)
-    function = member.fget if isinstance(member, property) else getattr(member, "__func__", member)
+    function: Any = member.fget if isinstance(member, property) else getattr(member, "__func__", member)
     if "__getattribute__" not in own_attributes(cls) and name not in getattr(value, "__dict__", ()):
-        if isinstance(function, FunctionType) and not is_foreign(function, type(run.model)):
+        has_source = isinstance(function, FunctionType) and not function.__code__.co_filename.startswith("<frozen")
+        if has_source and not is_foreign(function, type(run.model)):
             return _computed(run, _of_class(run, member, name, constant, cls, node), node)
         if name not in own_attributes(cls) and name in methods_of(constant.base):
             return attribute(run, ordinary(run, constant, (), node), name, node)
