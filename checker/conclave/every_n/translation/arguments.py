@@ -15,7 +15,7 @@ from conclave.every_n.translation.changes import mentions
 from conclave.every_n.translation.declarations import depends_on_n
 from conclave.every_n.translation.execution import Execution
 from conclave.every_n.translation.records import Fields
-from conclave.every_n.translation.signature import Term, as_term, is_term
+from conclave.every_n.translation.signature import FALSE, Kind, Term, as_term, is_term, within
 from conclave.language.bound_rules import RuleParameter
 from conclave.language.weighted import Weighted
 
@@ -33,12 +33,18 @@ def narrowed(execution: Execution, guard: Term, parameter: RuleParameter, declar
             mentions(demand, constant) for demand, _ in execution.demands if not demand.eq(kind.holds(constant))
         ):
             continue  # every parameter has some value
-        if kind.element is not None:  # an array may have elements outside of the type
-            element = execution.fresh("element", kind.element)
-            guard = z3.And(guard, z3.ForAll([element], z3.Implies(constant[element], kind.element.holds(element))))
+        if kind.element is not None:
+            guard = _within_type(guard, constant, execution.fresh("element", kind.element), kind.element)
         elif isinstance(declared, Weighted):
             guard = _when_drawn(execution, guard, parameter, declared, constant)
     return guard
+
+
+def _within_type(guard: Term, array: Term, element: Term, kind: Kind) -> Term:
+    """The guard for those elements of an array that are of a type; false unless it only asks for single elements."""
+    subset = z3.Lambda([element], z3.And(array[element], kind.holds(element)))
+    guard = z3.simplify(z3.substitute(guard, (array, subset)))
+    return FALSE if any(z3.is_quantifier(part) and part.is_lambda() for part in within(guard)) else guard
 
 
 def _when_drawn(
