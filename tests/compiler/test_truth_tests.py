@@ -8,6 +8,9 @@ from conclave.errors import ModelMistake
 MODEL = """\
 from conclave import *
 
+def forgetful(m):
+    m.is_fine()
+
 class Flags(Election):
     claims = ("uniqueness",)
     up = Map(Election.Node, Bool)
@@ -60,6 +63,8 @@ WRONG = [
     "return self.up[0] and [self.up[1]]",
     "return self.up",
     "return self.is_fine",
+    "return forgetful(self)",
+    "if self.up[0]:\n            return\n        any(self.up[j] for j in self.Node)",
     "all(not self.up[j] for j in self.Node)",
 ]
 RIGHT = [

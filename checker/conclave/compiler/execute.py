@@ -30,6 +30,7 @@ from conclave.compiler.symbolic_values import (
     Stream,
     Value,
     is_iterator,
+    is_none,
     is_of,
 )
 from conclave.compiler.truth_tests import NO_RESULT, check_result, forgets_return, is_predicate
@@ -78,7 +79,7 @@ def execute_function(
                 result = Executor(run, frame).result()
         if not is_of(result, BoolType) and is_predicate(run, callee):
             check_result(run, function, result)
-        return NO_RESULT if result is NONE and writes == run.context.writes and forgets_return(function) else result
+        return NO_RESULT if is_none(result) and writes == run.context.writes and forgets_return(function) else result
     except RecursionError:
         if len(run.running) > 1:
             raise

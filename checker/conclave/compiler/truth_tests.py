@@ -53,14 +53,15 @@ def is_predicate(run: Evaluator, callee: Any) -> bool:
 
 def forgets_return(function: core.Function) -> bool:
     """Tell whether a function does something, but has no ``return`` with a value."""
-    return bool(function.body) and not any(isinstance(node, core.Return) for node in function.nodes)
+    returns = (node for node in function.nodes if isinstance(node, core.Return))
+    return bool(function.body) and all(getattr(node.at.syntax, "value", True) is None for node in returns)
 
 
 def check_result(run: Evaluator, function: core.Function, result: Any) -> None:
     """Refuse a result of a predicate that has the same truth value whatever its conditions say."""
     returns = [node for node in function.nodes if isinstance(node, core.Return)]
     values = [node for node in returns if not (isinstance(node.value, core.Constant) and node.value.value is None)]
-    if is_none(result) and not values:
+    if result is NO_RESULT or (is_none(result) and not values):
         raise NoTruthValue(f"{function.name} always returns None", "did you forget return?", function.position)
     if mistake := _mistake(run, result, function):
         place = values[0] if len(values) == 1 else function
