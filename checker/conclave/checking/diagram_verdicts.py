@@ -6,6 +6,7 @@ from collections.abc import Iterator
 from dataclasses import replace
 from pathlib import Path
 
+from conclave.audit.random_runs import RandomRunAudit
 from conclave.base.deadline import GaveUp, Interrupted, until
 from conclave.base.errors import ModelMistake, UsageError
 from conclave.bdd.confirm import Script, proof_in, verify
@@ -74,12 +75,15 @@ class DiagramRun:
         left_out = {**request.chosen.left_out, **left_out_of(request.chosen.states, subjects[-1].system)}
         self._left_out = frozenset(left_out)
         names = [name for name, one in self._asked.items() if name not in left_out and getattr(one, "is_plain", True)]
+        self._audit = RandomRunAudit(subjects[-1].system, request.chosen.states)
         prover = Prover(subjects, names, request.memory, self._searches)
         try:
             with until(request.deadline):
                 for found in prover.findings():
                     for verdict in self._proved(found, prover) if isinstance(found, Proved) else self._refuted(found):
                         self._accept(verdict, prover)
+                if prover.open:  # if a proof has failed its check because of the compiler, this names the line
+                    self._audit.confirm((), request.deadline.elapsed)
         except GaveUp as problem:
             stopped = problem
         is_interrupted = isinstance(stopped, Interrupted) and request.deadline.left != 0
@@ -154,6 +158,7 @@ class DiagramRun:
         if seen.refuted:
             prover.why |= dict.fromkeys(names, f"a proof was found, but it fails when it is checked: {seen.refuted}")
             return []
+        self._audit.confirm(names, self._request.deadline.elapsed)
         horizon = " and ".join(subject.system.horizon) if found.meets_horizon else ""
         judge = replace(self._judge, scope=f"{self._judge.scope}, {_how(subject, seen)}", horizon=horizon)
         self._notes.append(f"{', '.join(names)}: {_how(subject, seen)}")

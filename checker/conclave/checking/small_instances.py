@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from contextlib import suppress
 
 from conclave.base.deadline import Deadline, GaveUp
 from conclave.base.errors import ConclaveError, ModelMistake
@@ -21,12 +20,18 @@ SECONDS = 0.5
 
 def violated_when_small(model: Model, names: Sequence[str]) -> dict[str, int]:
     """Properties that some instance with few nodes violates, each with the smallest number of nodes that does."""
+    from conclave.audit.discrepancy import AuditError
+
     found: dict[str, int] = {}
     for n in range(1, NODES + 1):
-        with suppress(ConclaveError):  # not every number of nodes may be possible
+        try:
             small = type(model)(**{**model.parameters, "n": n})
             for name in _violated(small, names):
                 found.setdefault(name, n)
+        except AuditError:
+            raise
+        except ConclaveError:  # not every number of nodes may be possible
+            continue
     return found
 
 

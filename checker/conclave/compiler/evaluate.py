@@ -136,6 +136,7 @@ def _junction(run: Evaluator, node: core.Junction, frame: Frame) -> Any:
         value = run.keep(part, frame)
         is_last = part is node.operands[-1] and not is_of(value, types.BoolType)
         values.append((value, terms.true if is_last else _tested(run, value, part)))
+        run.context.reach(part, values[-1][1])
         return values[-1][1]
 
     for part in node.operands:

@@ -192,6 +192,7 @@ class Evaluator(ABC):
     def condition(self, node: Expression, frame: Frame) -> Expr:
         """The value of a condition."""
         found: Value = self.evaluate(node, frame)
+        self.context.reach(node, found.leaves[0])
         return found.leaves[0]
 
     def quiet(self, node: Expression, what: str, frame: Frame) -> Any:

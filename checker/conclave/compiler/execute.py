@@ -123,6 +123,7 @@ class Executor:
             if context.path is self.terms.false:
                 return
             path, base, self.frame.start = context.path, context.base, context.path
+            context.reach(statement)
             try:
                 if type(statement) is not core.If:
                     _STATEMENTS[type(statement)](self, statement)

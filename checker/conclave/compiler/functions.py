@@ -46,6 +46,7 @@ from conclave.language.data_types import WideSetType
 
 def _when(run: Evaluator, node: Builtin, condition: Value) -> Any:
     _demand_rule(run, node)
+    run.context.reach(node, condition.leaf)
     run.context.guard(condition.leaf)
     return NONE
 
@@ -53,6 +54,7 @@ def _when(run: Evaluator, node: Builtin, condition: Value) -> Any:
 def _within(run: Evaluator, node: Builtin, condition: Value) -> Any:
     _demand_rule(run, node)
     shown = {name: one.show(run.model.parameters[name]) for name, one in run.model.declared_parameters.items()}
+    run.context.reach(node, condition.leaf)
     run.context.bound(condition.leaf, node.arguments[0].at.as_read(shown))
     return NONE
 

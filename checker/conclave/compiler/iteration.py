@@ -310,6 +310,7 @@ class _Generation:
         run, node, frame = self.run, self.node, self.frame
         terms, context = run.terms, run.context
         if k == len(node.clauses):
+            context.reach(node.element)
             self.note(run.keep(node.element, frame), present)
             return self.in_order
         clause = node.clauses[k]
@@ -386,9 +387,11 @@ class _Generation:
         if len(held) < FEW or held[0][0].is_const:
             return None
         unknown = terms.cell(UNKNOWN, 0, max(packed.high for packed, _ in held), Kind.INT)
-        effects, checks = context.effects, len(context.checks)
+        effects, checks, logged = context.effects, len(context.checks), len(context.log)
         run.assign(clause.target, run.held(unpack(terms, container.type.of, unknown), clause), clause, self.frame)
         holds = run.truth(run.evaluate(asked, self.frame), asked)
+        del context.log[logged:]  # these entries speak of the unknown element
+        context.reach(asked, held[0][1])  # a branch on whether there is any element
         if (context.effects, len(context.checks)) != (effects, checks):  # to be told of the element where it goes wrong
             del context.checks[checks:]
             return None

@@ -14,6 +14,7 @@ from conclave.base.errors import ModelFault, ModelMistake, UsageError
 from conclave.compiler.attributes import attribute
 from conclave.compiler.context import Cells, Context
 from conclave.compiler.execute import execute_function
+from conclave.compiler.execution_log import ReachedCall
 from conclave.compiler.expr import Expr, Kind, Terms
 from conclave.compiler.rebuild import rebuilt
 from conclave.compiler.symbolic_execution import SymbolicExecution
@@ -113,29 +114,31 @@ def step_predicate(
     judge = _Refining(function, model, cells, compile_model) if isinstance(function, Refinement) else None
     parts = [judge.starts_well()] if judge is not None else []
     checks: list[Check] = [*judge.checks] if judge is not None else []
+    log: list[ReachedCall] = []
     for step in steps:
         keep_going()
         changes = step.updates if step.unlowered is None else step.unlowered
         allowed, own = judge.allows(changes) if judge is not None else _allows(name, function, model, cells, changes)
         taken = terms.and_(step.guard, terms.not_(step.fault))
         parts.append(terms.or_(terms.not_(taken), allowed))
-        checks += [replace(one, path=terms.and_(taken, one.path)) for one in own]
+        checks += [replace(one, path=terms.and_(taken, one.path)) for one in own.checks]
+        log.append(ReachedCall(own.log, taken, terms.true))
     fault = terms.or_(*(terms.and_(one.path, one.guard, terms.not_(one.holds)) for one in checks))
-    return Predicate(name, terms.and_(*parts), tuple(checks), fault)
+    return Predicate(name, terms.and_(*parts), tuple(checks), fault, function, log)
 
 
-def _allows(name: str, function: EveryStep, model: Model, cells: Cells, changes: Changes) -> tuple[Expr, list[Check]]:
+def _allows(name: str, function: EveryStep, model: Model, cells: Cells, changes: Changes) -> tuple[Expr, Context]:
     context = Context(cells, writable=False)
     run = TwoStates(model, context)
     run.changes = changes
     result = execute_function(run, function.method, [SelfReference(), After(SelfReference())], {}, None)
     context.finish()
     if result is NOTHING or context.fault() is cells.terms.true:
-        return cells.terms.false, context.checks
+        return cells.terms.false, context
     if not isinstance(result, Value) or not isinstance(result.type, types.BoolType):
         problem = f"the property {name} returns {describe(result)}, not a truth value on every path"
         raise ModelMistake(problem, "return a comparison, any(...) or all(...)", lower(function.method).position)
-    return result.leaf, context.checks
+    return result.leaf, context
 
 
 class _Refining:
@@ -145,7 +148,8 @@ class _Refining:
         self, refinement: Refinement, model: Model, cells: Cells, compile_model: Callable[[Model], TransitionSystem]
     ) -> None:
         self._refinement, self._model, self._cells = refinement, model, cells
-        self._start, self.checks = self._image({})
+        self._start, context = self._image({})
+        self.checks = context.checks
         self._abstract = list(self._abstract_steps(compile_model(refinement.abstract)))
 
     def _abstract_steps(self, system: TransitionSystem) -> Iterator[tuple[Expr, list[Expr]]]:
@@ -158,14 +162,14 @@ class _Refining:
                 after = start | {cell: rebuilt(terms, one, start, known) for cell, one in step.updates.items()}
                 yield terms.and_(guard, terms.not_(fault)), list(after.values())
 
-    def allows(self, changes: Changes) -> tuple[Expr, list[Check]]:
-        """Whether a step is one of the abstract model or none; and what must hold so that this can be told."""
+    def allows(self, changes: Changes) -> tuple[Expr, Context]:
+        """Whether a step is one of the abstract model or none; and the context that has the checks of the mapping."""
         terms = self._cells.terms
-        end, checks = self._image(changes)
+        end, context = self._image(changes)
         stays = _same(terms, self._start, end)
         if stays is terms.true:
-            return stays, checks
-        return terms.or_(stays, *(terms.and_(on, _same(terms, after, end)) for on, after in self._abstract)), checks
+            return stays, context
+        return terms.or_(stays, *(terms.and_(on, _same(terms, after, end)) for on, after in self._abstract)), context
 
     def starts_well(self) -> Expr:
         """False in the first initial state, if any, that is not mapped to an initial one."""
@@ -187,7 +191,7 @@ class _Refining:
         except ModelFault:  # told when the state is replayed
             return True
 
-    def _image(self, changes: Changes) -> tuple[list[Expr], list[Check]]:
+    def _image(self, changes: Changes) -> tuple[list[Expr], Context]:
         """What the abstract cells hold after some changes."""
         context, node = Context(self._cells, writable=False), lower(self._refinement.method)
         context.changes = dict(changes)
@@ -201,7 +205,7 @@ class _Refining:
             if leaves is not NOTHING:
                 found = [run.terms.ite(when, new, old) for new, old in zip(leaves, found, strict=True)]
         context.finish()
-        return found, context.checks
+        return found, context
 
     def _leaves(self, run: SymbolicExecution, result: Any, node: core.Node) -> list[Expr]:
         refinement = self._refinement

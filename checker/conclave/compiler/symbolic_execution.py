@@ -14,6 +14,7 @@ from conclave.compiler.context import READ, Context
 from conclave.compiler.evaluate import EXPRESSIONS
 from conclave.compiler.evaluator import Evaluator
 from conclave.compiler.execute import execute_function
+from conclave.compiler.execution_log import ExecutionLog, ReachedCall
 from conclave.compiler.expr import Expr
 from conclave.compiler.special_methods import dispatch
 from conclave.compiler.symbolic_values import (
@@ -44,6 +45,7 @@ class Look:
     value: Any
     checks: Sequence[Check]
     is_new: bool
+    log: ExecutionLog
 
 
 class SymbolicExecution(Evaluator):
@@ -89,6 +91,7 @@ class SymbolicExecution(Evaluator):
             context.use(number, READ)
         for check in look.checks:
             context.check(check.holds, check.problem, check.position, check.path, check.is_assertion)
+        context.log.append(ReachedCall(look.log, context.path, context.enabled))
         return self.box(look.value) if look.is_new else look.value
 
     def _settled(self, thing: Any) -> Any:
@@ -114,7 +117,7 @@ class SymbolicExecution(Evaluator):
         is_new = bool(objects) and all(isinstance(one, Box) and one.constant is None for one in objects)
         value = run.rvalue(result, lower(call[0])) if is_new else result
         is_idle = context.writes == 0 and context.enabled is context.terms.true and not context.horizon
-        return Look(context.reads, value, context.checks, is_new) if is_idle and _is_value(value) else None
+        return Look(context.reads, value, context.checks, is_new, context.log) if is_idle and _is_value(value) else None
 
 
 _PLAIN = (Value, SelfReference, Static)

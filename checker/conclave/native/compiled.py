@@ -3,25 +3,28 @@
 from __future__ import annotations
 
 import ctypes
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
+from contextlib import contextmanager, nullcontext
 from dataclasses import replace
 from functools import cached_property
 from typing import TYPE_CHECKING
 
 from conclave.base.deadline import keep_going
+from conclave.compiler.branches import Branches
 from conclave.compiler.expr import Expr, Terms, cells_in
 from conclave.compiler.system import Predicate, TransitionSystem
 from conclave.native.assembly import Module
 from conclave.native.layout import Layout
 from conclave.native.machine_code import CompiledApart, MachineCode
 from conclave.native.predicates import add_check
+from conclave.native.probes import Probes, Sample, read_records
 from conclave.native.step import add_step
 
 if TYPE_CHECKING:
     import numpy as np
     from numpy.typing import NDArray
 
-SHORT = 3000
+SHORT = 3600
 """Lines of LLVM assembly that are compiled well at once, which takes up to 0.07 s: most of that passes
 while modules are imported, and the rest is less than it saves of half a second of search."""
 
@@ -42,19 +45,23 @@ class Native:
     see ``compile_well``.
     """
 
-    def __init__(self, system: TransitionSystem, optimized: bool | None = None) -> None:
+    def __init__(self, system: TransitionSystem, optimized: bool | None = None, is_probed: bool = False) -> None:
         self.system = system
         self.layout = Layout(system)
         self.words = self.layout.words
         self.fanout = max(1, len(system.instances))
         module = Module()
-        add_step(module, system, self.layout)
+        self._branches = Branches()
+        self._probes = Probes(module, self.layout, self._branches) if is_probed else None
+        add_step(module, system, self.layout, self._probes)
         add_check(module, "check", system.predicates, self.layout, False)
+        if self._probes is not None:
+            self._probes.finish()
         self.assembly = module.text()
         self.is_optimized = self.assembly.count("\n") <= SHORT if optimized is None else optimized
         self._first = MachineCode(self.assembly, self.is_optimized)
         self._main: MachineCode | CompiledApart = self._first
-        self._more: list[MachineCode] = []
+        self._more: list[tuple[MachineCode, Probes | None]] = []
 
     @property
     def step(self) -> int:
@@ -135,18 +142,38 @@ class Native:
         Bit k is set where predicate k of the part holds, which it does not if it could not be evaluated.
         """
         module = Module()
-        add_check(module, "holds", predicates, self.layout, True)
+        is_probed = self._probes is not None and any(predicate.python for predicate in predicates)
+        probes = Probes(module, self.layout, self._branches) if is_probed else None
+        add_check(module, "holds", predicates, self.layout, True, probes)
+        if probes is not None:
+            probes.finish()
         code = MachineCode(module.text(), optimized=False)
-        self._more.append(code)
+        self._more.append((code, probes))
         return code.address("holds")
 
+    def samples(self, remote_records: Sequence[bytes] = ()) -> Iterator[Sample]:
+        """What the probes have recorded: in this process, and in others that ran the same ``assembly``."""
+        assert self._probes is not None
+        for records in remote_records:
+            yield from self._probes.samples(records)
+        for code, probes in [*((main, self._probes) for main in {self._first: 0, self._main: 0}), *self._more]:
+            if probes is not None:
+                yield from probes.samples(read_records(code.address("recorded")))
 
-def compile_native(system: TransitionSystem, optimized: bool | None = None) -> Native:
+    @contextmanager
+    def unobserved(self) -> Iterator[None]:
+        """While the block runs, ``step`` may be called for states that are not reachable: the probes are off."""
+        with nullcontext() if self._probes is None else self._probes.suspended(self._main.address("awaited")):
+            yield
+
+
+def compile_native(system: TransitionSystem, optimized: bool | None = None, is_probed: bool = False) -> Native:
     """Native code for the steps and the predicates of a system.
 
     ``optimized``: compile well, or quickly; left out, well if that takes little time.
+    ``is_probed``: the code records a state for each branch that is taken (``probes.py``).
     """
-    return Native(system, optimized)
+    return Native(system, optimized, is_probed)
 
 
 class Weights:

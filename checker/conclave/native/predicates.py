@@ -9,23 +9,31 @@ from conclave.native.assembly import Function, Module, word
 from conclave.native.expressions import NativeTranslator
 from conclave.native.kernels.structs import PER_CHECK
 from conclave.native.layout import Layout
+from conclave.native.probes import Probes
 
 FAULT = PER_CHECK
 """The bit that is set where evaluating a predicate is a fault of the model."""
 
 
-def add_check(module: Module, name: str, predicates: Sequence[Predicate], layout: Layout, wanted: bool) -> None:
+def add_check(
+    module: Module,
+    name: str,
+    predicates: Sequence[Predicate],
+    layout: Layout,
+    wanted: bool,
+    probes: Probes | None = None,
+) -> None:
     """Write ``uint64 NAME(const uint64* state, uint64 part)``; a part is ``PER_CHECK`` predicates.
 
     Bit k is set if predicate k of the part is ``wanted``; bit ``FAULT`` for a fault. A predicate that is at fault does
-    not hold.
+    not hold. With ``probes``, it also records the values and the branches of the predicates.
     """
     parts = [predicates[k : k + PER_CHECK] for k in range(0, len(predicates), PER_CHECK)]
     if len(parts) <= 1:
-        _add_part(module, f"i64 @{name}", predicates, layout, wanted)
+        _add_part(module, f"i64 @{name}", predicates, layout, wanted, probes)
         return
     for number, part in enumerate(parts):
-        _add_part(module, f"internal i64 @{name}.{number}", part, layout, wanted)
+        _add_part(module, f"internal i64 @{name}.{number}", part, layout, wanted, probes)
     function = Function(module, f"i64 @{name}(ptr readonly %state, i64 %part) nounwind")
     cases = " ".join(f"i64 {number}, label %part{number}" for number in range(len(parts)))
     function.do(f"switch i64 %part, label %part0 [{cases}]")
@@ -35,7 +43,9 @@ def add_check(module: Module, name: str, predicates: Sequence[Predicate], layout
     module.add(function)
 
 
-def _add_part(module: Module, name: str, predicates: Sequence[Predicate], layout: Layout, wanted: bool) -> None:
+def _add_part(
+    module: Module, name: str, predicates: Sequence[Predicate], layout: Layout, wanted: bool, probes: Probes | None
+) -> None:
     function = Function(module, f"{name}(ptr readonly %state, i64 %part) nounwind")
     translator = NativeTranslator(function, layout)
     result = "0"
@@ -55,5 +65,8 @@ def _add_part(module: Module, name: str, predicates: Sequence[Predicate], layout
         if not wanted:
             value = function.value(f"xor i1 {value}, true")
         add(value, bit)
+    for predicate in predicates:
+        if probes is not None and predicate.python is not None:
+            probes.add_predicate(translator, predicate, with_value=True)
     function.do(f"ret i64 {result}")
     module.add(function)

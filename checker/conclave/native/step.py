@@ -11,6 +11,7 @@ but most often sees at once that there is nothing to do.
 from __future__ import annotations
 
 from collections.abc import Sequence
+from itertools import groupby
 
 from conclave.base.deadline import keep_going
 from conclave.compiler.expr import Expr, Op, all_below
@@ -21,6 +22,7 @@ from conclave.native.expressions import NativeTranslator
 from conclave.native.kernels.structs import GROUP_BITS
 from conclave.native.layout import Layout
 from conclave.native.lower import add_lower
+from conclave.native.probes import Probes
 from conclave.native.short_circuit import lazily
 
 CHUNK = 32
@@ -37,7 +39,7 @@ HUGE = 300
 """A disjunction with more, such as that any step leads beyond the horizon, is evaluated only as far as needed."""
 
 
-def add_step(module: Module, system: TransitionSystem, layout: Layout) -> None:
+def add_step(module: Module, system: TransitionSystem, layout: Layout, probes: Probes | None = None) -> None:
     """Write ``int64 step(const uint64* state, uint64* out, uint32* labels, uint64 skip, const uint32* kinds)``.
 
     It writes the label of each step to ``labels``, and the successor to ``out``; the successor is left out where
@@ -46,14 +48,19 @@ def add_step(module: Module, system: TransitionSystem, layout: Layout) -> None:
     -1 if the model is at fault in this state.
 
     Where there are endless numbers, ``raising`` does the same, but writes ``Instance.raises`` in place of each label.
+    With ``probes``, it also records the branches that are taken.
     """
+    if probes is not None:
+        probes.add_observer(system)
     if system.lowering is not None and any(is_lowered_apart(one, layout) for one in system.instances):
         add_lower(module, system.lowering(), layout)
     chunks = [system.instances[k : k + CHUNK] for k in range(0, len(system.instances), CHUNK)]
     for number, chunk in enumerate(chunks):
-        _Chunk(module, layout, number, system.lowering is not None).write(chunk)
+        _Chunk(module, layout, number, system.lowering is not None, probes).write(chunk, number * CHUNK)
     function = Function(module, "i64 @step(ptr %state, ptr %out, ptr %labels, i64 %skip, ptr %kinds)")
     made = left_out = "0"
+    if probes is not None:
+        function.do("call fastcc void @observe(ptr %state)")
     for number in range(len(chunks)):
         both = function.value(
             f"call fastcc {_COUNTS} @chunk{number}"
@@ -89,8 +96,8 @@ class _Chunk:
     Instead of the first it returns -1 for a fault.
     """
 
-    def __init__(self, module: Module, layout: Layout, number: int, may_raise: bool) -> None:
-        self.layout, self.may_raise = layout, may_raise
+    def __init__(self, module: Module, layout: Layout, number: int, may_raise: bool, probes: Probes | None) -> None:
+        self.layout, self.may_raise, self.probes = layout, may_raise, probes
         self.function = Function(
             module,
             f"internal fastcc {_COUNTS} @chunk{number}(ptr noalias readonly %state, ptr noalias %out, "
@@ -99,13 +106,19 @@ class _Chunk:
         self.translator = NativeTranslator(self.function, layout)
         self.made, self.left_out = "%made", "%left"
         self.can_fail = False
+        self.branches: dict[int, str] = {}
+        """By group, the mask of the branches that the instances of the current rule have taken so far."""
 
-    def write(self, instances: Sequence[Instance]) -> None:
+    def write(self, instances: Sequence[Instance], first_index: int) -> None:
         """Write all instances and the end of the function."""
         function = self.function
-        for instance in instances:
-            keep_going()
-            self._instance(instance)
+        for _, numbered in groupby(enumerate(instances, first_index), key=lambda pair: pair[1].rule):
+            of_rule = dict(numbered)
+            for index, instance in of_rule.items():
+                keep_going()
+                self._instance(index, instance)
+            while self.probes is not None and self.branches:
+                self.probes.add_probe(function, *self.branches.popitem(), list(of_rule.values()))
         counts = function.value(f"insertvalue {_COUNTS} poison, i64 {self.made}, 0")
         function.do(f"ret {_COUNTS} {function.value(f'insertvalue {_COUNTS} {counts}, i64 {self.left_out}, 1')}")
         if self.can_fail:
@@ -113,7 +126,7 @@ class _Chunk:
             function.do(f"ret {_COUNTS} {{ i64 -1, i64 0 }}")
         function.module.add(function)
 
-    def _instance(self, instance: Instance) -> None:
+    def _instance(self, index: int, instance: Instance) -> None:
         function, at_hand = self.function, self.translator.at_hand
         done = function.new_block("done")
         common, fault, guard = split_guard(instance)
@@ -143,6 +156,9 @@ class _Chunk:
         self._successor(instance)
         more = function.value(f"add i64 {self.made}, 1")
         left_out = function.value(f"add i64 {self.left_out}, {self._is_left_out(instance)}")
+        masks = dict(() if self.probes is None else self.probes.masks_of(self.translator, index, instance.rule))
+        for group in masks.keys() & self.branches.keys():
+            masks[group] = function.value(f"or i64 {self.branches[group]}, {masks[group]}")
         last = function.block
         function.jump(done)
         function.start(done)
@@ -151,6 +167,9 @@ class _Chunk:
         left = "".join(f"[ {self.left_out}, %{block} ], " for block in skipped)
         self.made = function.value(f"phi i64 {made}[ {more}, %{last} ]")
         self.left_out = function.value(f"phi i64 {left}[ {left_out}, %{last} ]")
+        for group, mask in masks.items():
+            unchanged = "".join(f"[ {self.branches.get(group, 0)}, %{block} ], " for block in skipped)
+            self.branches[group] = function.value(f"phi i64 {unchanged}[ {mask}, %{last} ]")
 
     def _all(self, conditions: Sequence[Expr]) -> str:
         values = [self._value(condition) for condition in conditions]

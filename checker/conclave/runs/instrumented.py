@@ -86,11 +86,21 @@ class Instrumentation:
 def instrumentation(model: type[Model], more: FunctionType | None = None) -> Instrumentation:
     """What the functions of a model need, and those around one ``more``, such as a property."""
     cls: Any = model
+    if more is not None and _adds_nothing(more, model):
+        more = None
     return _instrumentation(cls, more)
+
+
+def _adds_nothing(function: FunctionType, model: type[Model]) -> bool:
+    """Whether a function is a method of the model, or a property that all elections share."""
+    is_shared = is_environment(function.__code__.co_filename) and function.__closure__ is None
+    return is_shared or any(vars(base).get(function.__name__) is function for base in model.__mro__)
 
 
 @lru_cache(maxsize=256)
 def _instrumentation(model: type[Model], more: FunctionType | None) -> Instrumentation:
+    if more is None and str(getattr(sys.modules.get(model.__module__), "__file__", "")).startswith(SHIPPED):
+        return Instrumentation({})
     codes, may_log = {}, False
     for function, is_method in functions_around(model, more).items():
         file = function.__code__.co_filename

@@ -16,6 +16,7 @@ from conclave.compiler.system import TransitionSystem
 from conclave.language.model import Model, State
 from conclave.language.properties import Property, Scope
 from conclave.language.steps import Step
+from conclave.language.tables import has_tables
 from conclave.runs.progress import Progress, Rate
 from conclave.runs.replay import replay
 from conclave.runs.request import Request
@@ -135,7 +136,7 @@ def explore(
             system = compile_model(model, list(properties))
         # Good code costs no time while modules are imported, which is at the first question of a process.
         has_time = not has_company and "conclave.search.memory.memory_search" not in sys.modules
-        native = compile_native(system, None if has_time else False)
+        native = compile_native(system, None if has_time else False, is_probed=not has_tables(model))
     # imported while the steps are compiled
     import numpy as np
 

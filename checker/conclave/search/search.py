@@ -62,6 +62,10 @@ class Search(ABC):
         """States that were looked at, where one stands for all that differ in the names of nodes alone."""
         return None
 
+    def remote_records(self) -> list[bytes]:
+        """What the probes in other processes have recorded: see ``native/probes.py``."""
+        return []
+
     # Progress.
 
     @property

@@ -9,6 +9,7 @@ from itertools import groupby, pairwise
 
 import numpy as np
 
+from conclave.audit.by_coverage import audit_search
 from conclave.base.deadline import GaveUp, until
 from conclave.base.errors import ModelFault
 from conclave.checking.comparing.bisimulation import Behavior, classes_of
@@ -24,6 +25,7 @@ from conclave.checking.comparing.observations import (
     told,
 )
 from conclave.checking.comparing.trace_inclusion import run_of_one_only
+from conclave.language.tables import has_tables
 from conclave.liveness.run_graph import RunGraph
 from conclave.runs.replay import replay
 from conclave.runs.request import Request
@@ -73,6 +75,8 @@ class _Version:
         self.runs = RunGraph(exploration)
         graph = self.runs.graph
         self._columns, self._names = list(columns_of(self.runs, what, names, shared)), names
+        if not has_tables(request.model):
+            audit_search(exploration)
         self.behavior = Behavior(
             np.asarray(graph.offsets, np.int64),
             np.asarray(graph.targets, np.int64),

@@ -136,9 +136,14 @@ def _check_predicates(request: Request) -> None:
 
 
 def _confirmed(request: Request, verdicts: list[Verdict]) -> list[Verdict]:
-    """The verdicts, without those that an instance with few nodes contradicts."""
+    """The verdicts, without those that an instance with few nodes contradicts. Raises ``AuditError``."""
+    from conclave.audit.random_runs import RandomRunAudit
+
     proved = [one.property for one in verdicts if one.outcome is Outcome.HOLDS]
     violated = violated_when_small(request.model, proved) if proved else {}
+    if unrefuted := [name for name in proved if name not in violated]:
+        states = [prop for prop in request.chosen.states if prop.name in unrefuted]
+        RandomRunAudit(request.model, states).confirm(unrefuted, request.deadline.elapsed)
     return [
         one
         if one.property not in violated

@@ -89,6 +89,8 @@ class ExplorerEngine(Engine):
             return nothing_known(
                 request, self.name, f"out of memory before the search could begin: {problem}; {remedy}"
             )
+        from conclave.audit.by_coverage import audit_search
+
         is_done = False
         try:
             run = _told(exploration)
@@ -96,6 +98,8 @@ class ExplorerEngine(Engine):
                 from conclave.checking.run_verdicts import with_runs
 
                 run = with_runs(exploration, run, bounds, _chances(request) if chances else None)
+            if exploration.is_complete and not has_tables(request.model):  # the steps of actors are Python's own
+                run = replace(run, unreached=audit_search(exploration))
             warn_of_emptiness(exploration)
             is_done = exploration.is_over and not run.interrupted
         finally:

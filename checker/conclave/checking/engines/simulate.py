@@ -9,7 +9,6 @@ from __future__ import annotations
 import time
 from collections.abc import Callable, Iterator, Sequence
 from functools import cache, lru_cache
-from itertools import islice
 from random import Random
 from typing import TYPE_CHECKING, Any
 
@@ -19,12 +18,10 @@ from conclave.base.numerals import grouped, plural
 from conclave.checking.engine import Engine
 from conclave.checking.state_verdicts import left_out_of
 from conclave.checking.unknown_verdicts import not_compiled
-from conclave.language.initial_values import InitialKind, InitialValues
 from conclave.language.parameter_words import shown_parameters
 from conclave.language.properties import NO_MODEL_ERROR, Property, Scope
 from conclave.language.rules import RuleKind
 from conclave.language.steps import Step
-from conclave.language.types import MapType, Plain, RecordType, Type
 from conclave.native.kernels.fields import Struct, Structs
 from conclave.native.kernels.kernel_language import Bytes, Halves, Kernel, Longs, Word
 from conclave.native.kernels.kernel_machine import call_step, fold, load, store
@@ -32,6 +29,7 @@ from conclave.native.kernels.structs import EVERY_STATE, GROUP_BITS, STUCK, Ques
 from conclave.runs.environment import belongs_to_environment, scope_in_words
 from conclave.runs.interpreter import Interpreter
 from conclave.runs.progress import Progress, Rate
+from conclave.runs.random_states import random_initial_state
 from conclave.runs.refutation import refuted
 from conclave.runs.replay import ReplayError, replay
 from conclave.runs.request import Option, Request
@@ -43,7 +41,7 @@ if TYPE_CHECKING:
     import numpy as np
     from numpy.typing import NDArray
 
-    from conclave.language.model import Model, State
+    from conclave.language.model import State
     from conclave.native.compiled import Native
     from conclave.native.kernels.load_kernels import Kernels
 
@@ -68,8 +66,6 @@ _BYTES = 16
 _EFFORT = 1_000_000
 _THOROUGH = 100
 """A run is made shorter with about so many steps, and with so many times its own."""
-_DRAWS = 1000
-"""So often an initial state is drawn, until the model's own conditions allow it."""
 
 # How a walk ended, or that it did not.
 _GOES_ON = 0
@@ -280,7 +276,7 @@ class Simulation:
                 yield f"{rule.name} was never taken: nothing was checked about it"
 
     def _run(self) -> None:
-        start, walker = _initial_state(self.request.model, self._random), self._walker
+        start, walker = random_initial_state(self.request.model, self._random), self._walker
         failed = walker.at_random(self._words(start), self._random.getrandbits(64))
         self.runs += 1
         self.longest = max(self.longest, walker.length)
@@ -364,43 +360,6 @@ class Simulation:
                 violated=tuple(one.name for one in self.found if not one.is_witness),
             )
         )
-
-
-def _initial_state(model: Model, random: Random) -> State:
-    """Any of the initial states, each as likely as the others, unless hardly any combination of values is one."""
-    for _ in range(_DRAWS):
-        state = tuple(_initial_value(values, random) for values in model.initial_values.values())
-        if model.may_start(state):
-            return state
-    return random.choice(_first_initial(model))
-
-
-@lru_cache(maxsize=1)
-def _first_initial(model: Model) -> tuple[State, ...]:
-    return tuple(islice(model.initial_states(), _DRAWS))
-
-
-def _initial_value(values: InitialValues, random: Random) -> Plain:
-    if values.kind is InitialKind.LISTED:
-        return random.choice(values.listed)
-    if values.kind is InitialKind.ANYTHING:
-        return _value(values.type, random)
-    assert isinstance(values.type, MapType)
-    return tuple(random.sample(_values(values.type.of), len(values.type.keys)))
-
-
-def _value(of: Type, random: Random) -> Plain:
-    """Any value of a type; those of maps and records need not be listed for that."""
-    if isinstance(of, MapType):
-        return tuple(_value(of.of, random) for _ in of.keys)
-    if isinstance(of, RecordType):
-        return tuple(_value(part, random) for part in of.types)
-    return random.choice(_values(of))
-
-
-@lru_cache
-def _values(of: Type) -> tuple[Plain, ...]:
-    return tuple(of.values())
 
 
 class SimulateEngine(Engine):

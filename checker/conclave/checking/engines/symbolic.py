@@ -111,6 +111,8 @@ class SymbolicEngine(Engine):
         return [(self.name, full)]
 
     def _answer(self, request: Request, solvers: ExitStack) -> Run:
+        from conclave.audit.random_runs import RandomRunAudit
+
         chosen, certificate, states = request.chosen, request.option(CERTIFICATE), _states_of(request)
         if certificate is not None and (len(states) != 1 or chosen.temporal):
             names = ", ".join(one.name for one in states)
@@ -129,6 +131,7 @@ class SymbolicEngine(Engine):
         judge = Judge(self.name, scope_in_words(request.model))
         verdicts = {name: judge.says(one, Outcome.UNKNOWN, "interrupted") for name, one in asked.items()}
         notes: list[str] = []
+        audit = RandomRunAudit(system, states)
         stages = self.stages(request, _full_effort(request))
         for name, method, effort in _turns(request, stages, verdicts, {one.name for one in states}):
             one = asked[name]
@@ -139,6 +142,8 @@ class SymbolicEngine(Engine):
                     continue  # what is told is how far the engine's own method came
             else:
                 verdict, found = lasso_verdict(together, one, formulas[one], effort)
+            if found.outcome is Outcome.HOLDS:
+                audit.confirm([name], request.deadline.elapsed)
             if found.interrupted and request.deadline.left == 0:
                 verdict = replace(verdict, reason=f"out of time after {request.deadline.elapsed:.0f} s")
             elif verdict.reason.startswith("out of time"):  # the seconds in it are those of the last stage

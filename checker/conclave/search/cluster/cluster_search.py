@@ -171,6 +171,12 @@ class ClusterSearch(NotingSearch):
             for shard in range(SHARDS):
                 yield self.crew.ask_one(part, "states_of_level", level, shard)
 
+    def remote_records(self) -> list[bytes]:
+        try:
+            return self.crew.ask("records")
+        except PartLost:
+            return []
+
     def level_start(self) -> LevelStart:
         """How far it had come when it began the level that it is expanding."""
         return _together([self._before, *self.crew.ask("level_start")])

@@ -13,6 +13,7 @@ from conclave.base.deadline import Deadline
 from conclave.base.errors import UsageError
 from conclave.base.machines import Machines, cannot_work, demand_same
 from conclave.native.machine_code import MachineCode
+from conclave.native.probes import read_records
 from conclave.search.cluster.cluster_search import PartLost
 from conclave.search.cluster.part import Heard, Part, Words
 from conclave.search.memory.search_problem import SearchProblem
@@ -60,8 +61,12 @@ class Worker:
         return self._part.explore(is_next_level, received)
 
     def do(self, name: str, *arguments: Any) -> Any:
-        """Any other method of the part."""
-        return getattr(self._part, name)(*arguments)
+        """Any other method of the part, or ``records``."""
+        return getattr(self if name == "records" else self._part, name)(*arguments)
+
+    def records(self) -> bytes:
+        """What the probes in its code have recorded."""
+        return read_records(self._code.address("recorded"))
 
 
 class RayCrew:

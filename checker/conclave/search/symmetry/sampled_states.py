@@ -72,5 +72,6 @@ class SampledStates:
     def _steps(self, state: Words) -> tuple[Words, NDArray[np.int64]] | None:
         """Where the steps of a state lead, and their rules; None if one of them goes wrong."""
         control = self._search.control
-        made = successors(self._native.step, state, control.fanout, int(control.kind_of))
+        with self._native.unobserved():  # a renamed state need not be reachable
+            made = successors(self._native.step, state, control.fanout, int(control.kind_of))
         return None if made is None else (made[0], np.searchsorted(self._rule_start, made[1], side="right"))

@@ -1,0 +1,135 @@
+"""The audit of a complete search: a state for each branch that is taken anywhere, then random states."""
+
+from __future__ import annotations
+
+import ctypes
+from collections.abc import Callable, Iterator, Sequence
+from math import gcd
+
+import numpy as np
+from numpy.typing import NDArray
+
+from conclave.audit.comparison import Comparison, budget, instance_arguments, value_of
+from conclave.audit.random_runs import RandomRunAudit
+from conclave.compiler.execution_log import RuleExecution
+from conclave.compiler.system import Block, CellState, Predicate
+from conclave.language.model import State
+from conclave.language.names_read import names_reached
+from conclave.language.own_code import is_authors
+from conclave.language.steps import Step
+from conclave.native.kernels.structs import PER_CHECK
+from conclave.native.predicates import FAULT
+from conclave.native.probes import Sample
+from conclave.native.successors import successors
+from conclave.runs.coverage import UnreachedLines
+from conclave.search.exploration import Exploration
+
+Words = NDArray[np.uint64]
+
+
+def audit_search(exploration: Exploration) -> tuple[UnreachedLines, ...]:
+    """Compare the compiled model with Python, and return the lines of the author's rules that no step ran.
+
+    Call it when the search is complete and all predicates have been evaluated. Raises ``AuditError``.
+    """
+    samples = list(exploration.native.samples(exploration.search.remote_records()))
+    audit = _SearchAudit(exploration)
+    for sample in samples:
+        audit.sample(sample)
+    has_time = budget(exploration.seconds)
+    if exploration.has_numbers:
+        for state in _in_random_order(exploration):
+            audit.whole_state(state)
+            if not has_time():
+                break
+    else:
+        RandomRunAudit(exploration.system, ()).confirm((), exploration.seconds)
+    is_resumed = exploration.long is not None and exploration.long.resumed is not None
+    if is_resumed or not is_authors(type(exploration.model)):
+        return ()
+    from conclave.audit.unreached import unreached_lines
+
+    taken = (sample.branches for sample in samples if not isinstance(sample.subjects[0], RuleExecution))
+    return unreached_lines(exploration.system, {node for branches in taken for node, _ in branches})
+
+
+def _in_random_order(exploration: Exploration) -> Iterator[Words]:
+    """All states, in strides of the golden ratio, so that the first few are already spread over all depths."""
+    search = exploration.search.all_in_memory
+    stride = int(0.618 * search.states) or 1
+    while gcd(stride, search.states) != 1:
+        stride += 1
+    return (search.state(count * stride % search.states) for count in range(1, search.states + 1))
+
+
+class _SearchAudit:
+    """Compares the machine code of a search with the interpreter."""
+
+    def __init__(self, exploration: Exploration) -> None:
+        self._native, self._system = exploration.native, exploration.system
+        self._comparison = Comparison(self._system)
+        self._step = self._native.step
+        self._check = ctypes.CFUNCTYPE(ctypes.c_uint64, ctypes.c_void_p, ctypes.c_uint64)(self._native.check)
+        self._kinds = np.zeros(self._system.labels + 1, np.uint32)
+        model = type(self._system.model)
+        self._has_bounds = bool(self._system.horizon) or "within" in names_reached(model, model.rule_names)
+        self._later = {predicate.python: predicate for predicate in self._system.later_predicates}
+
+    def sample(self, sample: Sample) -> None:
+        """Compare what a sample is about: the steps of some instances of a rule, or one predicate."""
+        subject, cells = sample.subjects[0], self._native.layout.unpack(sample.state)
+        state = self._system.decode(cells)
+        if isinstance(subject, Predicate):
+            self._predicates(sample.state, cells, state, subject)
+        elif subject.rule >= len(self._system.model.rules):  # the state is at the horizon
+            self._all_steps(sample.state, cells, state)
+        else:
+            rule = self._system.rules[subject.rule]
+            wanted = {instance.arguments for instance in sample.subjects if not isinstance(instance, Predicate)}
+            if rule.network is None:
+                steps = [Step(rule.name, arguments) for arguments in wanted]
+            else:
+                steps = list(self._comparison.interpreter.steps(state, [rule]))
+                steps = [step for step in steps if instance_arguments(rule, step) in wanted]
+            self._steps(sample.state, cells, state, steps, lambda b: b.rule == subject.rule and b.arguments in wanted)
+
+    def whole_state(self, words: Words) -> None:
+        """Compare all steps and all predicates."""
+        cells = self._native.layout.unpack(words)
+        state = self._system.decode(cells)
+        self._all_steps(words, cells, state)
+        self._predicates(words, cells, state, None)
+
+    def _all_steps(self, words: Words, cells: CellState, state: State) -> None:
+        steps = list(self._comparison.interpreter.steps(state))
+        if self._steps(words, cells, state, steps, lambda block: True):
+            self._comparison.some_beyond(state, cells, steps)
+
+    def _steps(
+        self, words: Words, cells: CellState, state: State, steps: Sequence[Step], is_wanted: Callable[[Block], bool]
+    ) -> bool:
+        """Compare Python's ``steps`` with the compiled ones of some blocks; True if the state is at the horizon."""
+        transitions = successors(self._step, words, self._native.fanout, self._kinds.ctypes.data)
+        assert transitions is not None, "a complete search has met no model error"
+        system, is_at_horizon = self._system, False
+        compiled: dict[Step, CellState | None] = {}
+        for after, label in zip(transitions[0], transitions[1].tolist(), strict=True):
+            block = system.block_of(label)
+            if block.rule >= len(system.model.rules):
+                is_at_horizon = True
+            elif is_wanted(block):
+                compiled[system.step(label, cells)] = self._native.layout.unpack(after)
+        self._comparison.steps(state, cells, steps, compiled)
+        if self._has_bounds and not is_at_horizon:
+            self._comparison.none_beyond(state, (step for step in steps if step not in compiled))
+        return is_at_horizon
+
+    def _predicates(self, words: Words, cells: CellState, state: State, only: Predicate | None) -> None:
+        for index, predicate in enumerate(self._system.predicates):
+            if only is None or predicate is only:
+                violated = self._check(words.ctypes.data, index // PER_CHECK)
+                compiled = value_of(predicate, cells) if violated >> FAULT else not violated >> index % PER_CHECK & 1
+                self._comparison.predicate(state, predicate, compiled)
+        for python, predicate in self._later.items():
+            if only is None or python is only.python:
+                self._comparison.predicate(state, predicate, value_of(predicate, cells))

@@ -1,0 +1,97 @@
+"""Compares what the compiled model and the interpreter make of one state."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Callable, Iterable, Mapping
+
+from conclave.audit.discrepancy import horizon_discrepancy, predicate_discrepancy, step_discrepancy
+from conclave.base.errors import Beyond, ModelFault
+from conclave.compiler.evaluate_expr import evaluate
+from conclave.compiler.system import CellState, Predicate, TransitionSystem
+from conclave.language.model import Rule, State
+from conclave.language.steps import Argument, Step
+from conclave.runs.interpreter import Interpreter, StepOutcome
+
+_LEAST_SECONDS = 0.004
+_SHARE = 0.01
+
+
+def budget(seconds_so_far: float, least: float = _LEAST_SECONDS) -> Callable[[], bool]:
+    """Tells whether there is time left for random comparisons: some milliseconds, and 1 % of what the engine took.
+
+    It counts processor time, so a busy machine compares no less than an idle one.
+    """
+    end = time.thread_time() + least + _SHARE * seconds_so_far
+    return lambda: time.thread_time() < end
+
+
+class Comparison:
+    """Each method raises ``AuditError`` if the two sides differ."""
+
+    def __init__(self, system: TransitionSystem) -> None:
+        self.system = system
+        self.interpreter = Interpreter(system.model)
+        self._spans = [
+            (value_type, slice(numbers[0], numbers[-1] + 1) if numbers else slice(0))
+            for value_type, numbers in system.places.values()
+        ]
+
+    def steps(
+        self, state: State, before: CellState, steps: Iterable[Step], compiled: Mapping[Step, CellState | None]
+    ) -> list[StepOutcome]:
+        """Compare some steps out of a state, and return the outcomes of those that Python enables.
+
+        before: the cells of the state.
+        steps: the steps that Python tries.
+        compiled: those of them that the compiled model enables, with the cells after each; None for a model error.
+        """
+        attempts = (self.interpreter.perform(state, step) for step in steps)
+        outcomes = {outcome.step: outcome for outcome in attempts if outcome is not None}
+        for step in {**outcomes, **compiled}:
+            outcome, cells = outcomes.get(step), compiled.get(step)
+            after = None if cells is None else self._decoded(cells, state, before)
+            if outcome is None or step not in compiled or outcome.state != after:
+                raise step_discrepancy(self.system, state, step, outcome, compiled)
+        return list(outcomes.values())
+
+    def none_beyond(self, state: State, disabled: Iterable[Step]) -> None:
+        """Confirm that no bound cuts off these steps, in a state that the compiled model has not at the horizon."""
+        beyond = next((step for step in disabled if isinstance(self.interpreter.obstacle(state, step), Beyond)), None)
+        if beyond is not None:
+            raise step_discrepancy(self.system, state, beyond, None, {})
+
+    def some_beyond(self, state: State, cells: CellState, steps: Iterable[Step]) -> None:
+        """Confirm that a bound cuts off one of the steps of a state that the compiled model has at the horizon."""
+        if not any(isinstance(self.interpreter.obstacle(state, step), Beyond) for step in steps):
+            cut_off = next(beyond for beyond in self.system.beyond if evaluate([beyond.condition], cells)[0])
+            raise horizon_discrepancy(self.system.model, state, self.system.rules[cut_off.block.rule])
+
+    def predicate(self, state: State, predicate: Predicate, compiled: bool | None) -> None:
+        """Compare the value of a predicate, which is None where evaluating it is a model error."""
+        assert predicate.python is not None
+        try:
+            python: bool | ModelFault = bool(self.interpreter.evaluate(predicate.python, state))
+        except ModelFault as error:
+            python = error
+        if (None if isinstance(python, ModelFault) else python) is not compiled:
+            raise predicate_discrepancy(self.system, state, predicate, python, compiled)
+
+    def _decoded(self, cells: CellState, state: State, before: CellState) -> State:
+        """The state with these cells. Decoding only the variables that differ from a known state is quicker."""
+        return tuple(
+            value if cells[span] == before[span] else value_type.join(cells[span])
+            for value, (value_type, span) in zip(state, self._spans, strict=True)
+        )
+
+
+def instance_arguments(rule: Rule, step: Step) -> tuple[Argument, ...]:
+    """The arguments of a step without the message, which a compiled instance reads from its link."""
+    has_message = rule.network is not None and not rule.may_never_come
+    return (*step.arguments[:2], *step.arguments[3:]) if has_message else step.arguments
+
+
+def value_of(predicate: Predicate, cells: CellState) -> bool | None:
+    """The compiled value of a predicate; None where evaluating it is a model error."""
+    value, is_error = evaluate([predicate.value, predicate.fault], cells)
+    return None if is_error else bool(value)

@@ -1,0 +1,204 @@
+"""The error for a difference between the compiled model and Python: the line, and what each side made of it."""
+
+from __future__ import annotations
+
+import linecache
+import re
+import sys
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from contextlib import suppress
+from types import FrameType
+from typing import Any, NamedTuple
+
+from conclave.base.errors import Beyond, ConclaveError, ModelFault, Position
+from conclave.compiler.evaluate_expr import evaluate
+from conclave.compiler.execution_log import ExecutionLog, Reached, ReachedCall
+from conclave.compiler.system import CellState, Predicate, TransitionSystem
+from conclave.frontend import core
+from conclave.language.model import Model, Rule, State
+from conclave.language.source_places import LIBRARIES, SHIPPED, is_environment, is_tool, place_in
+from conclave.language.steps import Step
+from conclave.runs.interpreter import Interpreter, StepOutcome
+
+_MOST_SHOWN = 600
+"""Maximum number of characters of a state in the message."""
+
+
+class AuditError(ConclaveError):
+    """The compiled model differs from the model's own Python in a reachable state."""
+
+
+class Line(NamedTuple):
+    file: str
+    number: int
+
+    @property
+    def text(self) -> str:
+        return linecache.getline(*self).strip()
+
+
+def step_discrepancy(
+    system: TransitionSystem,
+    state: State,
+    step: Step,
+    outcome: StepOutcome | None,
+    compiled: Mapping[Step, CellState | None],
+) -> AuditError:
+    """The error for a step. ``outcome`` is None if Python disables it; ``compiled`` is as for ``Comparison.steps``."""
+    model, cells = system.model, system.encode(state)
+    interpreter = Interpreter(model, keeps_frames=True)
+    obstacle = interpreter.obstacle(state, step)
+    python_lines = _lines_run(lambda: interpreter.obstacle(state, step))
+    executions = [
+        execution
+        for execution in system.executions
+        if system.rules[execution.rule].name == step.rule and set(execution.arguments) <= set(step.arguments)
+    ]
+    reached = [entry for execution in executions for entry in _reached_in(execution.log, cells)]
+    after = compiled.get(step)
+    python_says, compiled_says = "the step is enabled", "the step is enabled"
+    suspects: Sequence[Line | None] = []
+    if outcome is None or outcome.fault is not None:
+        disabled = "a bound cuts off the step" if isinstance(obstacle, Beyond) else "the step is disabled"
+        python_says = disabled if outcome is None or outcome.fault is None else f"model error: {outcome.fault.problem}"
+        suspects = [_line(None if obstacle is None else place_in(obstacle))]
+        suspects += [line for line in python_lines if isinstance(obstacle, Beyond) and "within(" in line.text]
+    if step not in compiled:
+        compiled_says = "the step is disabled"
+        suspects = [*suspects, *(_line(entry.node.position) for entry in reached if _is_failed_guard(entry, cells))]
+    elif after is None:
+        compiled_says = "model error"
+    elif outcome is not None and outcome.state is not None:
+        compiled_state = system.decode(after)
+        names = [name for name, a, b in zip(model.variables, outcome.state, compiled_state, strict=True) if a != b]
+        python_says, compiled_says = _shown(model, outcome.state, names), _shown(model, compiled_state, names)
+        named = re.compile(rf"\.({'|'.join(names)})\b")
+        writing = [line for line in python_lines if named.search(line.text)]
+        suspects = sorted(writing, key=lambda line: bool(re.match(r"(if|elif|for|while|when)\b", line.text)))[:1]
+    rule = next(rule for rule in model.rules if rule.name == step.rule)
+    line = next(filter(None, [_parting(python_lines, reached), *suspects, _line(rule.position)]), None)
+    return _error(line, f"the step {step}", _shown(model, state), python_says, compiled_says)
+
+
+def predicate_discrepancy(
+    system: TransitionSystem, state: State, predicate: Predicate, python: bool | ModelFault, compiled: bool | None
+) -> AuditError:
+    """The error for a predicate. ``compiled`` is None for a model error."""
+    assert predicate.python is not None
+    parting = _parting(
+        _lines_of_predicate(system.model, predicate.python, state),
+        list(_reached_in(predicate.log, system.encode(state))),
+    )
+    compiled_says = "model error" if compiled is None else str(compiled)
+    return property_discrepancy(system.model, state, predicate.name, predicate.python, python, compiled_says, parting)
+
+
+def property_discrepancy(
+    model: Model,
+    state: State,
+    name: str,
+    function: Callable[[Model], Any],
+    python: bool | ModelFault,
+    compiled_says: str,
+    line: Line | None = None,
+) -> AuditError:
+    """The error for a property whose value in Python is not what an engine has found."""
+    python_says = f"model error: {python.problem}" if isinstance(python, ModelFault) else str(python)
+    line = line or next(reversed(_lines_of_predicate(model, function, state)), None)
+    return _error(line, f"the property {name}", _shown(model, state), python_says, compiled_says)
+
+
+def error_discrepancy(model: Model, state: State, step: Step, error: ModelFault) -> AuditError:
+    """The error for a step that fails in Python, although an engine has proved that none does."""
+    python_says = f"model error: {error.problem}"
+    return _error(_line(error.position), f"the step {step}", _shown(model, state), python_says, "no model error")
+
+
+def horizon_discrepancy(model: Model, state: State, rule: Rule) -> AuditError:
+    """The error for a rule of which only the compiled model has a step beyond a bound."""
+    says = "no bound cuts off a step", "a bound cuts off a step"
+    return _error(_line(rule.position), f"the rule {rule.name}", _shown(model, state), *says)
+
+
+def _lines_of_predicate(model: Model, function: Callable[[Model], Any], state: State) -> list[Line]:
+    return _lines_run(lambda: Interpreter(model).evaluate(function, state))
+
+
+def _error(line: Line | None, subject: str, state: str, python_says: str, compiled_says: str) -> AuditError:
+    place = "" if line is None else f"{Position(*line, 1).short_file}:{line.number}: "
+    rows = [
+        f"{place}the compiled model differs from Python in {subject}, so there is no verdict",
+        *([] if line is None else [line.text]),
+        f"in the state: {state}",
+        f"Python:       {python_says}",
+        f"compiled:     {compiled_says}",
+        "Write this line, or what it computes from, in plainer Python, and please report the difference.",
+    ]
+    return AuditError("\n    ".join(rows))
+
+
+def _shown(model: Model, state: State, names: Sequence[str] | None = None) -> str:
+    """The values of some variables; by default of all that can have more than one value."""
+    variables = zip(model.variables.items(), state, strict=True)
+    text = ", ".join(
+        f"{name} = {value_type.show(value)}"
+        for (name, value_type), value in variables
+        if (value_type.size > 1 if names is None else name in names)
+    )
+    return text if len(text) <= _MOST_SHOWN else f"{text[:_MOST_SHOWN]} ..."
+
+
+def _line(position: Position | None) -> Line | None:
+    return None if position is None else Line(position.file, position.line)
+
+
+def _lines_run(action: Callable[[], object]) -> list[Line]:
+    """The lines of the model's code that Python runs in ``action``, in order."""
+    lines: list[Line] = []
+
+    def trace(frame: FrameType, event: str, argument: object) -> Any:
+        file = frame.f_code.co_filename
+        is_library = file.startswith((*LIBRARIES, "<frozen", "<string>")) and not file.startswith(SHIPPED)
+        if is_tool(file) or is_environment(file) or is_library:
+            return None
+        if event == "line":
+            lines.append(Line(file, frame.f_lineno))
+        return trace
+
+    outer_trace = sys.gettrace()
+    sys.settrace(trace)
+    try:
+        with suppress(ModelFault):
+            action()
+    finally:
+        sys.settrace(outer_trace)
+    return lines
+
+
+def _reached_in(log: ExecutionLog, cells: CellState) -> Iterator[Reached]:
+    """The entries of a log that the compiled model gets to in a state, in order."""
+    values = evaluate([condition for entry in log for condition in (entry.path, entry.enabled)], cells)
+    for entry, is_on_path, is_enabled in zip(log, values[::2], values[1::2], strict=True):
+        if is_on_path and is_enabled:
+            if isinstance(entry, ReachedCall):
+                yield from _reached_in(entry.log, cells)
+            elif not is_environment(entry.node.at.file):
+                yield entry
+
+
+def _is_failed_guard(entry: Reached, cells: CellState) -> bool:
+    is_guard = isinstance(entry.node, core.Builtin) and entry.node.name in ("when", "within")
+    return is_guard and entry.value is not None and not evaluate([entry.value], cells)[0]
+
+
+def _parting(python_lines: Sequence[Line], reached: Sequence[Reached]) -> Line | None:
+    """The line of the first ``if`` at which the compiled model takes another side than Python."""
+    ran, compiled = set(python_lines), {entry.node for entry in reached}
+    for entry in reached:
+        statement, line = entry.node, Line(entry.node.at.file, entry.node.position.line)
+        if isinstance(statement, core.If) and line in ran:
+            for first in (block[0] for block in (statement.then, statement.otherwise) if block):
+                first_line = Line(line.file, first.position.line)
+                if first_line != line and (first in compiled) != (first_line in ran):
+                    return line
+    return None

@@ -1,0 +1,155 @@
+"""The audit for engines that list no states: random runs in Python, with the proved properties evaluated along them.
+
+Each run draws its own weights for the rules (swarm testing). Uniform choices would rarely fill a link, since messages
+would be delivered as fast as they are sent.
+"""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Callable, Iterable, Sequence
+from functools import partial
+from random import Random
+
+from conclave.audit.comparison import Comparison, budget, instance_arguments, value_of
+from conclave.audit.discrepancy import AuditError, error_discrepancy, property_discrepancy
+from conclave.base.errors import ModelFault
+from conclave.compiler.evaluate_expr import evaluate
+from conclave.compiler.system import CellState, Instance, TransitionSystem
+from conclave.language.model import Model, Rule, State
+from conclave.language.properties import NO_MODEL_ERROR, Property, is_asked_beside
+from conclave.language.sizes import Overflow, roomy
+from conclave.language.steps import Argument, Step
+from conclave.runs.interpreter import Interpreter, StepOutcome
+from conclave.runs.random_states import random_initial_state
+
+_LEAST_SECONDS = 0.025
+_MOST_STEPS = 200
+"""Maximum length of a run."""
+_PREDICATES_EVERY = 8
+"""Steps between two comparisons of the predicates that are no properties of states, such as atoms of formulas."""
+
+
+class RandomRunAudit:
+    """Makes the runs once, when the first proof is to be confirmed.
+
+    subject: the compiled model, with which every step that is tried is compared; or the model, if the engine has none.
+    properties: the properties of states that the engine may come to prove.
+    """
+
+    def __init__(self, subject: TransitionSystem | Model, properties: Sequence[Property]) -> None:
+        self._system = subject if isinstance(subject, TransitionSystem) else None
+        self._model = subject.model if isinstance(subject, TransitionSystem) else subject
+        self._properties = properties
+        self._contradictions: dict[str, Callable[[], AuditError]] | None = None
+
+    def confirm(self, names: Iterable[str], seconds_so_far: float) -> None:
+        """Raise ``AuditError`` if a run contradicts the compiled model, or one of the properties with these names.
+
+        The runs take a share of ``seconds_so_far``, the time of the engine.
+        """
+        if self._contradictions is None:
+            has_time, random = budget(seconds_so_far, _LEAST_SECONDS), Random(0)
+            contradictions: dict[str, Callable[[], AuditError]] = {}
+            runs = _RandomRuns(self._model, self._system, self._properties, random, contradictions)
+            while has_time():
+                if runs.run(has_time) and runs.model is self._model:  # a proof may be for every size
+                    runs = _RandomRuns(roomy(self._model), None, self._properties, random, contradictions)
+            self._contradictions = contradictions
+        for name in names:
+            if name in self._contradictions:
+                raise self._contradictions[name]()
+
+
+class _RandomRuns:
+    """Random runs of a model. For each property that one violates, ``contradictions`` gets a maker of the error."""
+
+    def __init__(
+        self,
+        model: Model,
+        system: TransitionSystem | None,
+        properties: Sequence[Property],
+        random: Random,
+        contradictions: dict[str, Callable[[], AuditError]],
+    ) -> None:
+        self.model, self._random, self._contradictions = model, random, contradictions
+        self._comparison = None if system is None else Comparison(system)
+        self._interpreter = Interpreter(model)
+        self._properties = [prop for prop in properties if prop.name != NO_MODEL_ERROR.name]
+        self._instances: defaultdict[tuple[str, tuple[Argument, ...]], list[Instance]] = defaultdict(list)
+        if system is not None:
+            for instance in system.instances:
+                self._instances[system.rules[instance.rule].name, instance.arguments].append(instance)
+
+    def run(self, has_time: Callable[[], bool]) -> bool:
+        """Make one run, and tell whether it ends because an open size is too small."""
+        random, state = self._random, random_initial_state(self.model, self._random)
+        weights = {rule.name: 10 ** random.uniform(-1.5, 1.5) for rule in self.model.rules}
+        for length in range(_MOST_STEPS):
+            rules = sorted(self.model.rules, key=lambda rule: random.expovariate(weights[rule.name]))
+            rule, outcome = self._enabled_step(state, rules)
+            self._check_properties(state, rule)
+            if self._comparison is not None and length % _PREDICATES_EVERY == _PREDICATES_EVERY // 2:
+                cells = self._comparison.system.encode(state)
+                for predicate in self._comparison.system.later_predicates:
+                    self._comparison.predicate(state, predicate, value_of(predicate, cells))
+            if outcome is None or not has_time():
+                break
+            if isinstance(outcome.fault, Overflow) and outcome.fault.size.is_open:
+                return True
+            if outcome.fault is not None:
+                error = partial(error_discrepancy, self.model, state, outcome.step, outcome.fault)
+                self._contradictions.setdefault(NO_MODEL_ERROR.name, error)
+            if outcome.state is None:
+                break
+            state = outcome.state
+        return False
+
+    def _enabled_step(self, state: State, rules: Sequence[Rule]) -> tuple[Rule | None, StepOutcome | None]:
+        """A random enabled step of the first rule that has one. Each step that is tried is compared."""
+        cells = () if self._comparison is None else self._comparison.system.encode(state)
+        for rule in rules:
+            steps = list(self._interpreter.steps(state, [rule]))
+            for step in self._random.sample(steps, len(steps)):
+                if self._comparison is None:
+                    outcome = self._interpreter.perform(state, step)
+                else:
+                    compiled = self._compiled(self._comparison.system, rule, step, cells)
+                    outcome = next(iter(self._comparison.steps(state, cells, [step], compiled)), None)
+                if outcome is not None:
+                    return rule, outcome
+        return None, None
+
+    def _compiled(
+        self, system: TransitionSystem, rule: Rule, step: Step, cells: CellState
+    ) -> dict[Step, CellState | None]:
+        """What the compiled model makes of a step, in the form that ``Comparison.steps`` takes."""
+        for instance in self._instances.get((rule.name, instance_arguments(rule, step)), ()):
+            code = [] if instance.message_code is None else [instance.message_code]
+            is_enabled, is_error, *message = evaluate([instance.guard, instance.fault, *code], cells)
+            if (is_enabled or is_error) and system.step(instance.label + sum(message), cells) == step:
+                if is_error:
+                    return {step: None}
+                updates = dict(zip(instance.updates, evaluate([*instance.updates.values()], cells), strict=True))
+                after = (updates.get(number, value) for number, value in enumerate(cells))
+                return {step: tuple(value if isinstance(value, tuple) else int(value) for value in after)}
+        return {}
+
+    def _check_properties(self, state: State, enabled_rule: Rule | None) -> None:
+        for prop in self._properties:
+            is_out_of_scope = enabled_rule is not None and not is_asked_beside(enabled_rule, prop.scope)
+            if is_out_of_scope or prop.name in self._contradictions:
+                continue
+            try:
+                value: bool | ModelFault = bool(self._interpreter.evaluate(prop.function, state))
+            except ModelFault as error:
+                value = error
+            if value is not True and not isinstance(value, Overflow) and self._is_asked(prop, state):
+                self._contradictions[prop.name] = partial(
+                    property_discrepancy, self.model, state, prop.name, prop.function, value, "True in every state"
+                )
+
+    def _is_asked(self, prop: Property, state: State) -> bool:
+        """Whether a state is in the scope of a property, such as the quiescent states."""
+        rules = {rule.name: rule for rule in self.model.rules}
+        return all(is_asked_beside(rules[step.rule], prop.scope) for step in self._interpreter.possible(state))

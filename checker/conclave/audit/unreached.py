@@ -1,0 +1,158 @@
+"""Finds the lines of the author's own rules that no reachable step ran.
+
+Code that the parameters switch off is left out, and so is code that only waits for such code: the handler of a message
+that only switched-off code sends. That is judged by the names in conditions, so it is a heuristic. It decides what a
+note says, never a verdict.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterable, Iterator, Sequence
+from contextlib import suppress
+from functools import cached_property
+from typing import NamedTuple
+
+from conclave.base.errors import ModelMistake
+from conclave.compiler.branches import Branches
+from conclave.compiler.system import TransitionSystem
+from conclave.frontend import core
+from conclave.frontend.lowering import lower
+from conclave.language.names_read import names_reached
+from conclave.language.own_code import functions_of, is_environment_class
+from conclave.runs.coverage import UnreachedLines
+
+
+class _DeadBlock(NamedTuple):
+    """Statements that no step ran, and the expressions that decide whether a step gets to them."""
+
+    function: core.Function
+    statements: core.Block
+    conditions: Sequence[core.Node]
+
+
+def unreached_lines(system: TransitionSystem, reached: Collection[core.Node | None]) -> tuple[UnreachedLines, ...]:
+    """The lines to name in the note; ``reached`` holds the nodes that some transition or predicate got to."""
+    own = _lowered([type(system.model)])
+    if all(not block.conditions for function in own for block in _dead_blocks(function, function.body, (), reached)):
+        return ()
+    reached_lines = {(node.at.file, node.position.line) for node in reached if isinstance(node, core.Statement)}
+    ranges = set()
+    for block in _Coverage(system, reached).unexplained():
+        statements = [
+            statement
+            for statement in core.walk(*block.statements)
+            if _is_worth_naming(statement) and (statement.at.file, statement.position.line) not in reached_lines
+        ]
+        if block.function in own and statements:
+            last = max(getattr(statement.at.syntax, "end_lineno", 0) for statement in statements)
+            ranges.add(UnreachedLines(statements[0].at.file, statements[0].position.line, last))
+    return tuple(sorted(ranges))
+
+
+class _Coverage:
+    """Tells the blocks that the parameters switch off from those that are dead for other reasons."""
+
+    def __init__(self, system: TransitionSystem, reached: Collection[core.Node | None]) -> None:
+        self._system, self._model, self._reached = system, system.model, reached
+        classes = type(self._model).__mro__[:-1]
+        self._functions = _lowered(base for base in classes if not is_environment_class(base))
+        self._environment = {name for base in classes if is_environment_class(base) for name in vars(base)}
+        self._environment -= {name for base in classes if not is_environment_class(base) for name in vars(base)}
+        self._variables = self._model.variables.keys() - self._environment
+
+    def unexplained(self) -> list[_DeadBlock]:
+        """The dead blocks that the parameters do not explain. A rule that is never enabled has a note of its own."""
+        dead = [
+            block for function in self._functions for block in _dead_blocks(function, function.body, (), self._reached)
+        ]
+        off = [block for block in dead if not block.conditions or self._is_switched_off(block)]
+        dead = [block for block in dead if block not in off]
+        live = _produced(node for node in self._reached if isinstance(node, core.Statement))
+        while off:
+            missing = _produced(core.walk(*(statement for block in off for statement in block.statements))) - live
+            off = [block for block in dead if not missing.isdisjoint(self._names(block, block.conditions))]
+            dead = [block for block in dead if block not in off]
+        return dead
+
+    @cached_property
+    def _compiled(self) -> set[core.Node | None]:
+        """The nodes that the compiler got to; constant conditions hide the others from it."""
+        branches = Branches()
+        logs = [*(execution.log for execution in self._system.executions), *(p.log for p in self._system.predicates)]
+        return {node for log in logs for on_path in branches.paths_in(log).values() for node, _ in on_path}
+
+    def _is_switched_off(self, block: _DeadBlock) -> bool:
+        """Whether a block is behind a constant condition that asks for a parameter or a fault."""
+        if block.statements[0] in self._compiled:
+            return False
+        parameters = self._model.parameters.keys()
+        for operand in _operands(block.conditions):
+            names = self._names(block, [operand])
+            is_call = any(isinstance(node, core.Call) for node in core.walk(operand))
+            switches = names & (self._environment | parameters) - {"n", "Node"}
+            if switches and (is_call or names.isdisjoint(self._variables)):
+                return True
+        return self._names(block, block.conditions) <= {"n", "Node"}  # such as: if i > 2
+
+    def _names(self, block: _DeadBlock, expressions: Iterable[core.Node]) -> set[str]:
+        """The attributes that expressions depend on, also through local variables and through methods."""
+        nodes, followed = list(core.walk(*expressions)), set[str]()
+        for node in nodes:  # which grows meanwhile
+            if isinstance(node, core.Local) and node.name not in followed:
+                followed.add(node.name)
+                assignments = (other for other in block.function.nodes if isinstance(other, core.Assign))
+                nodes += core.walk(*(other.value for other in assignments if node.name in core.assigned(other)))
+        return names_reached(type(self._model), [node.name for node in nodes if isinstance(node, core.Attribute)])
+
+
+def _lowered(classes: Iterable[type]) -> list[core.Function]:
+    functions = []
+    for function in dict.fromkeys(functions_of(classes)):
+        with suppress(ModelMistake):  # it has no source, so no rule calls it
+            functions.append(lower(function))
+    return functions
+
+
+def _dead_blocks(
+    function: core.Function, block: core.Block, conditions: Sequence[core.Node], reached: Collection[core.Node | None]
+) -> Iterator[_DeadBlock]:
+    """The largest dead parts of a block that runs under ``conditions``."""
+    earlier: list[core.Node] = []
+    for index, statement in enumerate(block):
+        if statement not in reached:
+            yield _DeadBlock(function, block[index:], earlier if index else conditions)
+            return
+        if isinstance(statement, core.If | core.For | core.While):
+            condition = statement.over if isinstance(statement, core.For) else statement.condition
+            body = statement.then if isinstance(statement, core.If) else statement.body
+            yield from _dead_blocks(function, body, [condition], reached)
+            yield from _dead_blocks(function, statement.otherwise, [condition], reached)
+            if any(isinstance(node, core.Return | core.Break | core.Continue) for node in core.walk(statement)):
+                earlier.append(condition)
+
+
+def _operands(conditions: Iterable[core.Node]) -> Iterator[core.Node]:
+    """The parts of conditions that ``and``, ``or`` and ``not`` combine."""
+    for condition in conditions:
+        if isinstance(condition, core.Junction | core.Not):
+            yield from _operands(condition.operands if isinstance(condition, core.Junction) else [condition.condition])
+        else:
+            yield condition
+
+
+def _produced(statements: Iterable[core.Node]) -> set[str]:
+    """The attributes that statements write or send, such as variables and members of enums."""
+    effects = (node for node in statements if isinstance(node, core.Assign | core.Update | core.Evaluate))
+    nodes = core.walk(*(effect for effect in effects if not _is_guard(effect)))
+    return {node.name for node in nodes if isinstance(node, core.Attribute)}
+
+
+def _is_guard(statement: core.Node) -> bool:
+    call = statement.value if isinstance(statement, core.Evaluate) else None
+    return isinstance(call, core.Builtin) and call.name in ("when", "within")
+
+
+def _is_worth_naming(node: core.Node) -> bool:
+    """False for what is meant never to be on a transition, such as ``assert False``, and for compound statements."""
+    is_simple = isinstance(node, core.Statement) and not isinstance(node, core.If | core.For | core.While | core.Fail)
+    return is_simple and not _is_guard(node)

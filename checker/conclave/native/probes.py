@@ -1,0 +1,203 @@
+"""Probes in the machine code of a search, which keep the first state in which each branch is taken.
+
+A probe evaluates a decision tree (``compiler/branches.py``) to a mask of branches, mostly from conditions that the step
+has computed anyway. Only if one of these branches is still pending does it call ``record``, which copies the state. So
+all reachable states are observed without a second pass over them.
+"""
+
+from __future__ import annotations
+
+import ctypes
+from collections import defaultdict
+from collections.abc import Iterator, Sequence
+from contextlib import contextmanager
+from functools import reduce
+from itertools import groupby
+from typing import TYPE_CHECKING, NamedTuple
+
+from conclave.compiler.branches import Branch, Branches, BranchGroup, DecisionTree
+from conclave.compiler.execution_log import RuleExecution
+from conclave.compiler.system import Instance, Predicate, TransitionSystem
+from conclave.native.assembly import Function, Module, word
+from conclave.native.expressions import NativeTranslator
+from conclave.native.layout import Layout
+
+if TYPE_CHECKING:
+    import numpy as np
+    from numpy.typing import NDArray
+
+# Threads claim bits atomically, so each branch is recorded once and no two of them write the same record.
+_RECORD = """
+@pending = internal global [{groups} x i64] [{pending}], align 64
+@records = internal global [{size} x i64] zeroinitializer, align 64
+define ptr @recorded() {{
+  ret ptr @records
+}}
+define ptr @awaited() {{
+  ret ptr @pending
+}}
+define internal void @record(i64 %group, i64 %probe, i64 %mask, ptr %state) noinline nounwind {{
+  %pending = getelementptr i64, ptr @pending, i64 %group
+  %others = xor i64 %mask, -1
+  %old = atomicrmw and ptr %pending, i64 %others monotonic
+  %new = and i64 %old, %mask
+  %is_late = icmp eq i64 %new, 0
+  br i1 %is_late, label %done, label %write
+write:
+  %start = atomicrmw add ptr @records, i64 {width} monotonic
+  %record = getelementptr i64, ptr @records, i64 %start
+  %at_probe = getelementptr i64, ptr %record, i64 1
+  store i64 %probe, ptr %at_probe
+  %at_mask = getelementptr i64, ptr %record, i64 2
+  store i64 %new, ptr %at_mask
+  %at_state = getelementptr i64, ptr %record, i64 3
+  call void @llvm.memcpy.p0.p0.i64(ptr align 8 %at_state, ptr align 8 %state, i64 {bytes}, i1 false)
+  br label %done
+done:
+  ret void
+}}
+"""
+
+_RARE = '!{!"branch_weights", i32 1000000, i32 1}'
+"""Keeps the call of ``record``, and the saving of registers around it, out of the usual path."""
+
+_MOST_SUBJECTS = 32
+"""Maximum number of instances that share a probe; the audit compares all of them in a recorded state."""
+
+Subject = Instance | RuleExecution | Predicate
+"""What takes a branch: a transition, a step that is disabled, or a predicate."""
+
+
+class Sample(NamedTuple):
+    """The first packed state in which some ``branches`` were taken, by one of the ``subjects``."""
+
+    state: NDArray[np.uint64]
+    subjects: Sequence[Subject]
+    branches: Sequence[Branch]
+
+
+class Probes:
+    """The probes of one module. Call ``finish`` when all have been written."""
+
+    def __init__(self, module: Module, layout: Layout, branches: Branches) -> None:
+        self._module, self._layout, self._branches = module, layout, branches
+        self._groups: list[BranchGroup] = []
+        self._probes: list[tuple[BranchGroup, Sequence[Subject]]] = []
+        self._groups_of_rule: defaultdict[int, list[int]] = defaultdict(list)
+
+    def add_observer(self, system: TransitionSystem) -> None:
+        """Plan the probes of transitions, and write ``void observe(state)`` for disabled steps and predicates."""
+        for rule, instances in groupby(enumerate(system.instances), key=lambda numbered: numbered[1].rule):
+            self._groups_of_rule[rule] = list(map(self._add_group, self._branches.of_transitions(instances)))
+        function = Function(self._module, "internal fastcc void @observe(ptr %state) nounwind")
+        translator = NativeTranslator(function, self._layout)
+        executions = sorted(enumerate(system.executions), key=lambda numbered: numbered[1].rule)
+        for _, of_rule in groupby(executions, key=lambda numbered: numbered[1].rule):
+            for group in self._branches.of_disabled_steps(of_rule):
+                self._while_pending(translator, group, system.executions)
+        for predicate in system.predicates:
+            self.add_predicate(translator, predicate)
+        function.do("ret void")
+        self._module.add(function)
+
+    def masks_of(self, translator: NativeTranslator, index: int, rule: int) -> Iterator[tuple[int, str]]:
+        """For each group, the branches that an instance takes; to be written at a place where its guard holds."""
+        for number in self._groups_of_rule[rule]:
+            if (tree := self._groups[number].trees.get(index)) is not None:
+                yield number, _mask(translator, tree, 0)
+
+    def add_predicate(self, translator: NativeTranslator, predicate: Predicate, with_value: bool = False) -> None:
+        """Write the probes of a predicate; ``with_value`` adds one for its two values."""
+        for group in self._branches.of_predicate(predicate, with_value):
+            self._while_pending(translator, group, [predicate])
+
+    def add_probe(self, function: Function, group: int, mask: str, subjects: Sequence[Subject]) -> None:
+        """Write a probe, which records the state if ``mask`` has a branch of the group that is still pending."""
+        pending = function.value(f"load i64, ptr {_pending(group)}, align 8")
+        new = function.value(f"and i64 {pending}, {mask}")
+        record, done = function.new_block("record"), function.new_block("done")
+        function.do(f"br i1 {function.value(f'icmp eq i64 {new}, 0')}, label %{done}, label %{record}, !prof {_RARE}")
+        function.start(record)
+        function.do(f"call void @record(i64 {group}, i64 {len(self._probes)}, i64 {new}, ptr %state)")
+        function.jump(done)
+        function.start(done)
+        self._probes.append((self._groups[group], subjects))
+
+    def finish(self) -> None:
+        """Write the memory of the probes, and ``recorded`` and ``awaited``, which return its addresses."""
+        pending = [(1 << len(group.branches)) - 1 for group in self._groups]
+        width = 2 + self._layout.words
+        self._module.declare("void @llvm.memcpy.p0.p0.i64(ptr, ptr, i64, i1)")
+        self._module.define(
+            _RECORD.format(
+                groups=len(pending),
+                pending=", ".join(f"i64 {word(mask)}" for mask in pending),
+                size=1 + width * sum(mask.bit_count() for mask in pending),
+                width=width,
+                bytes=8 * self._layout.words,
+            )
+        )
+
+    def samples(self, records: bytes) -> Iterator[Sample]:
+        """The samples in what ``read_records`` returns."""
+        import numpy as np
+
+        for record in np.frombuffer(records, np.uint64).reshape(-1, 2 + self._layout.words):
+            (group, subjects), mask = self._probes[int(record[0])], int(record[1])
+            taken = [branch for bit, branches in enumerate(group.branches) if mask >> bit & 1 for branch in branches]
+            yield Sample(record[2:], subjects, taken)
+
+    @contextmanager
+    def suspended(self, awaited: int) -> Iterator[None]:
+        """Record nothing while the block runs; ``awaited`` is the address of the function of that name."""
+        address, size = ctypes.CFUNCTYPE(ctypes.c_void_p)(awaited)(), 8 * len(self._groups)
+        pending = ctypes.string_at(address, size)
+        ctypes.memset(address, 0, size)
+        try:
+            yield
+        finally:
+            ctypes.memmove(address, pending, size)
+
+    def _add_group(self, group: BranchGroup) -> int:
+        self._groups.append(group)
+        return len(self._groups) - 1
+
+    def _while_pending(self, translator: NativeTranslator, group: BranchGroup, subjects: Sequence[Subject]) -> None:
+        """Write probes that are skipped once all branches of their group have been taken."""
+        function, number, indexes = translator.function, self._add_group(group), list(group.trees)
+        probes, done, mark = function.new_block("probes"), function.new_block("done"), translator.at_hand.mark()
+        pending = function.value(f"load i64, ptr {_pending(number)}, align 8")
+        function.branch(function.value(f"icmp eq i64 {pending}, 0"), done, probes)
+        function.start(probes)
+        for start in range(0, len(indexes), _MOST_SUBJECTS):
+            batch = indexes[start : start + _MOST_SUBJECTS]
+            masks = (_mask(translator, group.trees[index], 0) for index in batch)
+            mask = reduce(lambda left, right: function.value(f"or i64 {left}, {right}"), masks)
+            self.add_probe(function, number, mask, [subjects[index] for index in batch])
+        function.jump(done)
+        function.start(done)
+        translator.at_hand.take_back(mark)
+
+
+def read_records(recorded: int) -> bytes:
+    """What the probes of a module have recorded; ``recorded`` is the address of its function of that name."""
+    address = ctypes.CFUNCTYPE(ctypes.c_void_p)(recorded)()
+    return ctypes.string_at(address + 8, 8 * ctypes.c_uint64.from_address(address).value)
+
+
+def _pending(group: int) -> str:
+    return f"getelementptr (i64, ptr @pending, i64 {group})"
+
+
+def _mask(translator: NativeTranslator, tree: DecisionTree, inherited: int) -> str:
+    """The value of a tree, with the ``inherited`` bits set. Constants move to the leaves: a decision is one select."""
+    function, bits = translator.function, inherited | tree.bits
+    mask = None
+    for condition in dict.fromkeys(condition for condition, _ in tree.subtrees):
+        sides = [tree.subtrees.get((condition, value)) for value in (True, False)]
+        then, otherwise = (word(bits) if side is None else _mask(translator, side, bits) for side in sides)
+        chosen = then
+        if then != otherwise:
+            chosen = function.value(f"select i1 {translator.one(condition)}, i64 {then}, i64 {otherwise}")
+        mask, bits = chosen if mask is None else function.value(f"or i64 {mask}, {chosen}"), 0
+    return word(bits) if mask is None else mask

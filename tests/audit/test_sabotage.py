@@ -1,0 +1,95 @@
+"""Whatever the compiler gets wrong, no engine says "holds", and the message names the line."""
+
+import pytest
+
+from conclave.audit import by_coverage, random_runs
+from conclave.audit.discrepancy import AuditError
+from conclave.checking.engine import ask
+from conclave.compiler.expr import Op
+from conclave.native import expressions
+from conclave.runs.request import Request
+from conclave.runs.verdict import Outcome
+from tests.audit.sabotaged_models import DEEP, OF_PREDICATES, OF_STEPS, model_with
+from tests.random_models import model_of
+
+
+@pytest.fixture
+def coverage_alone(monkeypatch):
+    """No random states: what is caught, the probes have found."""
+    monkeypatch.setattr(by_coverage, "_in_random_order", lambda exploration: iter(()))
+
+
+@pytest.fixture
+def long_runs(monkeypatch):
+    """A budget in steps, so that a test does not depend on the speed of the machine."""
+    monkeypatch.setattr(random_runs, "budget", lambda *_: iter([*[True] * 150, *[False] * 9]).__next__)
+
+
+def error_of(model, properties, engine="explorer", **options):
+    with pytest.raises(AuditError) as caught:
+        ask(Request(model, properties=properties, options=options, threads=1), engine)
+    return str(caught.value)
+
+
+@pytest.mark.parametrize("sabotage", OF_STEPS, ids=str)
+def test_a_wrong_step_is_caught_in_a_branch_that_is_first_taken_after_100_000_states(
+    sabotage, monkeypatch, coverage_alone
+):
+    sabotage.apply(monkeypatch)
+    message = error_of(model_with(DEEP, sabotage.line), ["no model error"])
+    assert f"\n    {sabotage.line}\n" in message
+    assert f"ticks = {DEEP}" in message
+
+
+@pytest.mark.parametrize("name", ["fine", "stays fine"])
+@pytest.mark.parametrize("sabotage", OF_PREDICATES, ids=str)
+def test_a_wrong_predicate_is_caught_in_such_a_branch(sabotage, name, monkeypatch, coverage_alone):
+    sabotage.apply(monkeypatch)
+    message = error_of(model_with(DEEP, predicate=sabotage.line), [name])
+    assert "compiled:     True" in message
+    assert f"\n    return {sabotage.line}\n" in message
+
+
+@pytest.mark.parametrize("sabotage", OF_STEPS, ids=str)
+def test_the_same_models_pass_without_sabotage(sabotage):
+    outcome = ask(Request(model_with(3, sabotage.line), properties=["no model error"])).verdicts[0].outcome
+    assert outcome is (Outcome.MODEL_ERROR if sabotage.line.startswith("assert") else Outcome.HOLDS)
+
+
+def test_the_message_says_what_each_side_made_of_the_line(monkeypatch):
+    OF_STEPS[0].apply(monkeypatch)
+    lines = error_of(model_with(3, OF_STEPS[0].line), ["fine"]).splitlines()
+    assert lines[0].endswith(".py:25: the compiled model differs from Python in the step act(), so there is no verdict")
+    assert lines[3:5] == ["    Python:       x = 4", "    compiled:     x = 2"]
+
+
+def test_wrong_machine_code_is_caught(monkeypatch, coverage_alone):
+    monkeypatch.setitem(expressions._TRANSLATE, Op.BITXOR, lambda *_: ("1",))
+    assert "compiled:     x = 1" in error_of(model_with(DEEP, "self.x = self.x ^ self.y"), ["no model error"])
+
+
+def test_a_search_from_disk_is_audited_by_coverage(monkeypatch, tmp_path):
+    OF_STEPS[0].apply(monkeypatch)
+    assert "ticks = 300" in error_of(model_with(300, OF_STEPS[0].line), ["no model error"], checkpoint=tmp_path)
+
+
+@pytest.mark.parametrize("engine", ["bmc", "pdr", "induction", "bdd"])
+def test_a_prover_is_audited_along_random_runs(engine, monkeypatch, long_runs):
+    OF_STEPS[0].apply(monkeypatch)
+    assert OF_STEPS[0].line in error_of(model_with(2, OF_STEPS[0].line), ["fine"], engine)
+
+
+@pytest.mark.parametrize("engine", ["bmc", "pdr", "induction", "bdd"])
+def test_a_proved_property_is_evaluated_in_python(engine, monkeypatch, long_runs):
+    OF_PREDICATES[0].apply(monkeypatch)
+    assert "Python:       False" in error_of(model_with(2, predicate=OF_PREDICATES[0].line), ["fine"], engine)
+
+
+@pytest.mark.parametrize("seed", range(40))
+def test_random_runs_of_a_random_model_raise_no_false_alarm(seed, long_runs):
+    from conclave.compiler.compile import compile_model
+
+    model = model_of(seed).model()
+    audit = random_runs.RandomRunAudit(compile_model(model, []), [])
+    audit.confirm([], 0)
+    assert audit._contradictions.keys() <= {"no model error"}
