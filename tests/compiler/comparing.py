@@ -8,14 +8,20 @@ from typing import Any
 
 from conclave.base.errors import ModelFault
 from conclave.compiler.compile import compile_model
-from conclave.compiler.evaluate_expr import Evaluation
-from conclave.compiler.system import TransitionSystem
+from conclave.compiler.evaluate_expr import Evaluation, evaluate
+from conclave.compiler.system import CellState, TransitionSystem
 from conclave.language.model import Model, State
 from conclave.language.properties import Property
 from conclave.runs.interpreter import Interpreter
 from tests.horizon import UpToHorizon
 
 FAULT = "a fault of the model"
+
+
+def predicate_values(system: TransitionSystem, cells: CellState) -> list[bool | None]:
+    """The value of each predicate in a state; None if evaluating it is a model error."""
+    results = (evaluate([predicate.fault, predicate.value], cells) for predicate in system.predicates)
+    return [None if fails else bool(value) for fails, value in results]
 
 
 def difference(model: Model, properties: Sequence[Property], most: int = 60) -> tuple[str, dict[str, int]]:
@@ -58,7 +64,7 @@ def system_differs(
             name = str(system.step(label, cells))
             if name in found:
                 return f"{name} twice in {named}", figures
-            found[name] = (FAULT, 0) if after is None else (system.decode(after), evaluation.sent(instance, cells))
+            found[name] = (FAULT, 0) if after is None else (system.decode(after), *evaluate([instance.sends], cells))
         for name in expected | found:
             if expected.get(name) != found.get(name):
                 return f"{name} in {named}: interpreter {expected.get(name)}, compiled {found.get(name)}", figures
@@ -67,7 +73,7 @@ def system_differs(
         figures["states"] += 1
         figures["steps"] += len(found)
         figures["faults"] += sum(after == FAULT for after, _ in found.values())
-        for prop, value in zip(properties, evaluation.predicates(cells), strict=True):
+        for prop, value in zip(properties, predicate_values(system, cells), strict=True):
             try:
                 own: bool | None = interpreter.evaluate(prop.function, state)
             except ModelFault:

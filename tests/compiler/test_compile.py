@@ -29,6 +29,7 @@ from conclave.compiler.evaluate_expr import Evaluation, evaluate, successors
 from conclave.compiler.expr import Kind
 from conclave.compiler.system import TransitionSystem
 from conclave.language.properties import Property, Scope
+from tests.compiler.comparing import predicate_values
 
 
 class Relay(Model):
@@ -206,15 +207,14 @@ def test_predicates_may_take_arguments_and_be_compiled_later() -> None:
 
 def test_predicates_that_can_go_wrong() -> None:
     system = compile_model(Checked(), [prop(lambda m: 1 // m.x > 0)])
-    evaluation = Evaluation(system)
-    assert [evaluation.predicates((x, 0)) for x in range(3)] == [[None], [True], [False]]
+    assert [predicate_values(system, (x, 0)) for x in range(3)] == [[None], [True], [False]]
 
 
 def test_several_lambdas_in_a_line() -> None:
     first, second = prop(lambda m: m.x == 1), prop(lambda m: m.x == 2)
-    evaluation = Evaluation(compile_model(Checked(), [first, second]))
-    assert evaluation.predicates((1, 0)) == [True, False]
-    assert evaluation.predicates((2, 0)) == [False, True]
+    system = compile_model(Checked(), [first, second])
+    assert predicate_values(system, (1, 0)) == [True, False]
+    assert predicate_values(system, (2, 0)) == [False, True]
 
 
 def test_a_closure_is_read_as_it_is_now() -> None:
@@ -223,8 +223,8 @@ def test_a_closure_is_read_as_it_is_now() -> None:
     def below(m: Checked) -> bool:
         return m.x < limit
 
-    evaluation = Evaluation(compile_model(Checked(), [prop(below)]))
-    assert [evaluation.predicates((x, 0)) for x in range(4)] == [[True], [True], [False], [False]]
+    system = compile_model(Checked(), [prop(below)])
+    assert [predicate_values(system, (x, 0)) for x in range(4)] == [[True], [True], [False], [False]]
 
 
 def test_the_place_of_a_mistake_in_a_property() -> None:

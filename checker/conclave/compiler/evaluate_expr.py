@@ -88,17 +88,16 @@ def value_of(expr: Expr, args: list[Any], cells: Sequence[Any]) -> Any:
 
 
 class Evaluation:
-    """The steps and predicates of one system, state by state: every shared expression is evaluated once a state."""
+    """The steps of one system, state by state: every shared expression is evaluated once a state."""
 
     def __init__(self, system: TransitionSystem) -> None:
         self.system = system
         roots: list[Expr] = []
         for instance in system.instances:
-            roots += [instance.guard, instance.fault, instance.sends, *instance.updates.values()]
+            roots += [instance.guard, instance.fault, *instance.updates.values()]
             if instance.message_code is not None:
                 roots.append(instance.message_code)
         self._steps = list(descend(roots))
-        self._predicates = list(descend([e for p in system.predicates for e in (p.value, p.fault)]))
 
     def successors(self, cells: CellState) -> Iterator[tuple[Instance, int, CellState | None]]:
         """Every enabled step: its instance, its label, and the cells after it (None where the model is at fault)."""
@@ -113,15 +112,6 @@ class Evaluation:
                     value = known[expr]
                     after[number] = value if isinstance(value, tuple) else int(value)
                 yield instance, label, tuple(after)
-
-    def sent(self, instance: Instance, cells: CellState) -> int:
-        """How many messages a step sends."""
-        return int(evaluate([instance.sends], cells)[0])
-
-    def predicates(self, cells: CellState) -> list[bool | None]:
-        """The value of each predicate; None where evaluating it goes wrong."""
-        known = _values(self._predicates, cells)
-        return [None if known[p.fault] else bool(known[p.value]) for p in self.system.predicates]
 
 
 def successors(system: TransitionSystem, cells: CellState) -> Iterator[tuple[Instance, int, CellState | None]]:
