@@ -6,6 +6,8 @@ from collections import Counter
 
 import numpy as np
 import pytest
+from hypothesis import HealthCheck, given, settings
+from hypothesis import strategies as st
 
 from conclave import ANY
 from conclave.base.deadline import GaveUp
@@ -18,13 +20,16 @@ from conclave.language.properties import Scope
 from conclave.models.bully import Bully
 from conclave.models.chang_roberts import ChangRoberts
 from conclave.runs.verdict import Outcome
+from conclave.smt.batch import Batches
 from conclave.smt.encoding import Encoding
 from conclave.smt.goal import Goal
-from conclave.smt.levels import Levels, Mistake, can_be_listed
+from conclave.smt.levels import Levels, Mistake, Packed, Words, can_be_listed
 from conclave.smt.limits import Limits
-from conclave.smt.packed import Packed, Words
+from tests.random_cases import cases
 from tests.smt.breadth_first import Reached, explore, never_at, verdict
 from tests.smt.mutants import PROPERTIES, Talkative
+from tests.smt.sample_models import SAMPLES, sample
+from tests.smt.states import states_of
 
 SOUND: dict[str, Model] = {
     "ring": ChangRoberts(n=3),
@@ -32,6 +37,9 @@ SOUND: dict[str, Model] = {
     "bully": Bully(n=2, crashes=1, restarts=1, order=ANY),
 }
 MANY = 10_000
+
+
+RELAXED = settings(max_examples=cases(25), suppress_health_check=list(HealthCheck))
 
 
 def right(system: TransitionSystem) -> Predicate:
@@ -142,3 +150,16 @@ def test_only_few_initial_states_are_listed() -> None:
 
     assert asks(ChangRoberts(n=5))
     assert not asks(ChangRoberts(n=7))
+
+
+@pytest.mark.parametrize("name", SAMPLES)
+@given(data=st.data())
+@RELAXED
+def test_states_are_packed_and_back(name: str, data: st.DataObject) -> None:
+    batches = Batches(sample(name))
+    rows = batches.rows(data.draw(st.lists(states_of(sample(name)), max_size=5)))
+    packed = Packed(batches)
+    words = packed.pack(rows)
+    assert words.shape == (len(rows), packed.words)
+    assert (packed.unpack(words) == rows).all()
+    assert len(np.unique(packed.hashes(words))) == len(np.unique(rows, axis=0))

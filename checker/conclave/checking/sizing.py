@@ -6,6 +6,7 @@ model. A search that meets one decides nothing but the violations that it has fo
 
 from __future__ import annotations
 
+import ast
 from collections.abc import Mapping
 from contextlib import suppress
 from dataclasses import replace
@@ -14,8 +15,9 @@ from conclave.base.deadline import GaveUp, until
 from conclave.base.errors import ModelMistake
 from conclave.checking.engine import AUTO, DIAGRAMS, EXPLORER, engines
 from conclave.checking.growth_words import growth_in_words
-from conclave.checking.open_types import demand_not_listed
 from conclave.checking.unknown_verdicts import nothing_known
+from conclave.frontend.source import body_of, place_of
+from conclave.language.domains import Domain, is_unbounded
 from conclave.language.model import Model
 from conclave.language.network import Order
 from conclave.language.properties import NO_MODEL_ERROR
@@ -260,3 +262,37 @@ def _with_spare(model: Model, size: Size, needed: int) -> int:
     while value < needed:
         value *= factor if value < 16 or not size.keyword else 2
     return value
+
+
+# A model must not loop over a type of an open size: the result would depend on the size that was found.
+
+
+def demand_not_listed(model: Model) -> None:
+    """Raise ``ModelMistake`` where a method does more with such a type than to make a value of it."""
+    classes = [cls for cls in type(model).__mro__ if cls not in Model.__mro__]
+    names = {
+        name
+        for cls in classes
+        for name, value in vars(cls).items()
+        if isinstance(value, Domain) and name not in model.variables and is_unbounded(value)
+    }
+    for cls in classes if names else ():
+        body, file = body_of(cls)
+        for node in (node for method in body if isinstance(method, ast.FunctionDef) for node in ast.walk(method)):
+            for used in _iterated(node):
+                if isinstance(used, ast.Attribute) and used.attr in names:
+                    problem = f"{ast.unparse(used)} has no end of values, so that they cannot be listed or counted"
+                    remedy = "use a Range in place of int, and give each collection its capacity= or most="
+                    raise ModelMistake(problem, remedy, place_of(used, file))
+
+
+def _iterated(node: ast.AST) -> list[ast.expr]:
+    """The operands of a node that stand for all their elements."""
+    match node:
+        case ast.For(iter=over) | ast.comprehension(iter=over) | ast.Starred(value=over) | ast.Assign(value=over):
+            return [over]
+        case ast.Compare(comparators=others):
+            return others
+        case ast.Call(func=function, args=arguments) if ast.unparse(function) != "isinstance":
+            return arguments
+    return []

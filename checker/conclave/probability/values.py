@@ -9,9 +9,11 @@ each state gives numbers that no step can raise any more, and such are never too
 
 from __future__ import annotations
 
+import math
 from collections.abc import Callable
 from dataclasses import dataclass
 from fractions import Fraction
+from typing import Any
 
 import numpy as np
 from numpy.typing import NDArray
@@ -19,9 +21,7 @@ from numpy.typing import NDArray
 from conclave.liveness.graph import Int64Array, UInt32Array
 from conclave.probability.climbing import LARGEST, climb
 from conclave.probability.contraction import TRAP, Contraction
-from conclave.probability.equations import Whole, gaps_of, solves
 from conclave.probability.exact import exact_values
-from conclave.probability.fractions_near import common_denominator
 from conclave.runs.chances import Value
 
 USUAL_LENGTH = 1000
@@ -30,6 +30,14 @@ SMALL = 300
 """Up to so many states, exact values are found at once."""
 DIGITS = 10**8
 """A range is narrow enough if it is so many times smaller than its value; of a probability also than what it lacks."""
+
+
+Whole = NDArray[Any]
+"""Whole numbers of 64 bits; or exact numbers of any size, which takes longer."""
+
+
+CLEAR = 0.01
+"""With more doubt about a number, it says nothing."""
 
 
 @dataclass(frozen=True)
@@ -153,3 +161,61 @@ def _proved(
         return None
     values = np.rint(near * common).astype(np.int64)
     return (values, common) if solves(process, weights, most, values, common) else None
+
+
+# The Bellman equations: the value of a state is that of its best choice.
+
+
+def gaps_of(process: Contraction, weights: UInt32Array, values: Whole, one: int) -> Whole:
+    """For each choice how much more its branches promise than the value of its state, all together.
+
+    values: in units of which so many are ``one``.
+    """
+    if not process.targets.size:
+        return np.empty(0, np.int64)
+    each = values[process.targets] + weights.astype(values.dtype) * one
+    promised = np.add.reduceat(each if process.odds is None else each * process.odds, process.branches[:-1])
+    return np.asarray(promised - values[process.sources] * process.totals)
+
+
+def solves(process: Contraction, weights: UInt32Array, most: bool, values: Whole, one: int) -> bool:
+    """Whether no choice promises more than the value of its state (or less), and some choice just as much.
+
+    Where nobody can stay, one solution alone does so.
+    """
+    return not best_gaps(process, weights, most, values, one).any()
+
+
+def best_gaps(process: Contraction, weights: UInt32Array, most: bool, values: Whole, one: int) -> Whole:
+    """For each state with choices the gap of the one that promises most, or least."""
+    gaps = gaps_of(process, weights, values, one)
+    first = process.choices[:-1][np.diff(process.choices) > 0]
+    return (np.maximum if most else np.minimum).reduceat(gaps, first) if gaps.size else gaps
+
+
+# Rational reconstruction: the fractions that approximate values stand for.
+
+
+def common_denominator(numbers: NDArray[Any], doubt: float, scale: int = 1) -> int | None:
+    """What to multiply numbers by so that all are whole, give or take their doubt; None if that is unclear.
+
+    numbers: of floating point, or whole ones of any size. These and their doubt are to be divided by ``scale``.
+    """
+    common = 1
+    while doubt * common <= CLEAR * scale:
+        scaled = numbers * common
+        off = np.minimum(scaled % scale, -scaled % scale)
+        worst = int(np.argmax(off))
+        if off[worst] <= doubt * common:
+            return common
+        middle, around = Fraction(scaled[worst]), Fraction(doubt * common)
+        common *= simplest((middle - around) / scale, (middle + around) / scale).denominator
+    return None
+
+
+def simplest(low: Fraction, high: Fraction) -> Fraction:
+    """The fraction with the smallest denominator of those from ``low`` to ``high``."""
+    whole = math.ceil(low)
+    if whole <= high:
+        return Fraction(whole)
+    return whole - 1 + 1 / simplest(1 / (high - whole + 1), 1 / (low - whole + 1))
