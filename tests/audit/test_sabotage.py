@@ -4,7 +4,7 @@ import pytest
 
 from conclave.audit import by_coverage, random_runs
 from conclave.audit.discrepancy import AuditError
-from conclave.checking.engine import ask
+from conclave.checking.ask import ask
 from conclave.compiler.expr import Op
 from conclave.native import expressions
 from conclave.runs.request import Request
