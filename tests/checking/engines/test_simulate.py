@@ -13,8 +13,6 @@ from conclave import Anything, Bool, Map, Model, Permutations, Range, Var, fault
 from conclave.base.deadline import Deadline
 from conclave.base.errors import ModelMistake, UsageError
 from conclave.checking.ask import ask
-from conclave.checking.engines import simulate
-from conclave.checking.engines.simulate import _initial_state
 from conclave.language.model import Model as AnyModel
 from conclave.language.model import State
 from conclave.language.properties import NO_MODEL_ERROR, invariants_of
@@ -22,8 +20,10 @@ from conclave.language.steps import Step
 from conclave.models.bully import Bully
 from conclave.models.chang_roberts import ChangRoberts
 from conclave.models.randomized import Randomized
+from conclave.runs import random_states
 from conclave.runs.choose import state_properties
 from conclave.runs.interpreter import Interpreter
+from conclave.runs.random_states import random_initial_state
 from conclave.runs.refutation import holds_at_end
 from conclave.runs.replay import replay
 from conclave.runs.request import Request
@@ -217,15 +217,15 @@ class Flipping(Model):
 
 def test_runs_begin_in_any_initial_state() -> None:
     model, random = Flipping(), Random(0)
-    assert {_initial_state(model, random) for _ in range(500)} == set(model.initial_states())
+    assert {random_initial_state(model, random) for _ in range(500)} == set(model.initial_states())
 
 
 def test_runs_begin_where_the_conditions_of_the_model_hold(monkeypatch: pytest.MonkeyPatch) -> None:
     model, random = Handing(), Random(0)
     every = set(model.initial_states())
-    assert {_initial_state(model, random) for _ in range(500)} == every
-    monkeypatch.setattr(simulate, "_DRAWS", 1)
-    assert {_initial_state(model, random) for _ in range(100)} <= every
+    assert {random_initial_state(model, random) for _ in range(500)} == every
+    monkeypatch.setattr(random_states, "_DRAWS", 1)
+    assert {random_initial_state(model, random) for _ in range(100)} <= every
 
 
 def test_too_many_initial_states_for_the_others() -> None:
