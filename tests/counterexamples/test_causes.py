@@ -10,25 +10,25 @@ def needs(causes: Causes) -> set[tuple[int, int]]:
     return {(need.by, need.on) for need in causes.needs}
 
 
-def test_a_step_needs_what_enabled_it_and_nothing_else() -> None:
+def test_step_depends_only_on_the_steps_that_enabled_it() -> None:
     causes = Causes(run(Hasty(n=3), "ask(i=0)", "ask(i=1)", "win(i=0)", "on_message(i=1, sender=0", "win(i=1)"))
     assert needs(causes) == {(3, 1), (4, 1), (5, 2)}
     assert causes.before([5]) == {5, 2}
     assert causes.before([4, 3]) == {1, 3, 4}
 
 
-def test_who_sends_to_a_node_that_is_down_needed_its_crash() -> None:
+def test_send_to_a_crashed_node_depends_on_the_crash() -> None:
     causes = Causes(run(Hasty(n=2, crashes=1), "crash(i=1)", "ask(i=0)", "win(i=0)"))
     assert needs(causes) == {(2, 1), (3, 1), (3, 2)}
 
 
-def test_messages_and_own_steps_are_all_that_can_be_known() -> None:
+def test_causal_past_follows_messages_and_program_order() -> None:
     names = ("ask(i=0)", "win(i=0)", "ask(i=1)", "on_message(i=1, sender=0", "win(i=1)")
     causes = Causes(run(Hasty(n=3), *names))
     assert causes.could_know(5) == {5, 4, 3, 1}, "the question came, the news of the winner did not"
 
 
-def test_the_changes_without_which_the_run_ends_well() -> None:
+def test_critical_writes() -> None:
     model = Hasty(n=3)
     trace = run(model, "ask(i=2)", "ask(i=0)", "win(i=0)", "ask(i=1)", "win(i=1)")
 

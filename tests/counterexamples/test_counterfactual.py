@@ -67,7 +67,7 @@ class TokenRing(Election):
 
 
 @pytest.mark.parametrize("name", ["agreement", "no stuck state"])
-def test_a_step_that_keeps_the_run_at_rest_has_its_part(name: str) -> None:
+def test_step_needed_for_quiescence_is_relevant(name: str) -> None:
     found = check(Stuck, n=2).verdict(name)
     assert found.trace is not None and not found.trace.aside
     assert found.why == "In step 2, step_down() happens."
@@ -92,7 +92,7 @@ class Lights(Model):
         self.on[i] = True
 
 
-def test_what_comes_anyway_is_not_blamed_on_a_step() -> None:
+def test_inevitable_violation_is_not_blamed_on_a_step() -> None:
     dark = Property("dark", Scope.ALWAYS, lambda m: not (m.on[0] or m.on[1]))
     otherwise = Counterfactual(run(Lights(), "press(i=0)", "press(i=1)"), dark)
     assert not otherwise.avoided_by(Intervention(without=frozenset({1})))
@@ -100,7 +100,7 @@ def test_what_comes_anyway_is_not_blamed_on_a_step() -> None:
     assert otherwise.is_shown_without(frozenset({1})) and not otherwise.is_shown_without(frozenset({1, 2}))
 
 
-def test_what_the_algorithm_does_later_anyway_is_not_blamed_on_a_step() -> None:
+def test_step_that_recurs_anyway_is_not_blamed() -> None:
     dark = Property("dark in the end", Scope.QUIESCENT, lambda m: not m.on[0])
     otherwise = Counterfactual(run(Lights(), "press(i=0)", "press(i=1)"), dark)
     assert not otherwise.avoided_by(Intervention(without=frozenset({1})))

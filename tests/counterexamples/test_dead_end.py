@@ -51,7 +51,7 @@ def test_a_dead_end_is_confirmed() -> None:
         confirm_dead_end(run("move", "move"), claim)
 
 
-def test_a_dead_end_is_where_a_way_is_owed() -> None:
+def test_dead_end_must_satisfy_the_premise() -> None:
     claim = resolved(Door(), AG(implies(~atom("free"), EF("open now"))))
     confirm_dead_end(run("lock"), claim)
     assert why_dead_end(run("lock"), claim, Telling()) == (
@@ -61,7 +61,7 @@ def test_a_dead_end_is_where_a_way_is_owed() -> None:
         confirm_dead_end(run(), claim)
 
 
-def test_what_is_always_so_is_confirmed() -> None:
+def test_invariant_violation_is_confirmed() -> None:
     claim = resolved(Door(), AG("free"))
     confirm_dead_end(run("lock"), claim)
     assert why_dead_end(run("lock"), claim, Telling()) == "after step 1 'free' does not hold"
@@ -69,7 +69,7 @@ def test_what_is_always_so_is_confirmed() -> None:
         confirm_dead_end(run(), claim)
 
 
-def test_a_property_has_its_own_words() -> None:
+def test_property_has_its_own_wording() -> None:
     claim = resolved(Door(), recoverable(atom("open now")))
     telling = Telling(otherwise="nobody gets in", told_by=lambda m: "it is locked" if m.is_locked else "it is free")
     assert why_dead_end(run("lock"), claim, telling) == "after step 1 nobody gets in: it is locked"

@@ -7,7 +7,7 @@ from conclave.counterexamples.fault_events import Plights
 from tests.reports.examples import Hasty, run
 
 
-def test_a_message_that_a_crash_loses_and_one_that_finds_nobody() -> None:
+def test_message_lost_in_a_crash_or_sent_to_a_crashed_node() -> None:
     names = ("ask(i=0)", "crash(i=1)", "win(i=0)", "restart(i=1)")
     plights = Plights(run(Hasty(n=2, crashes=1, restarts=1), *names))
     told = [plights.lost(arrow) for arrow in plights.arrows]
@@ -25,12 +25,12 @@ def test_a_message_that_overtakes_another() -> None:
     assert plights.out_of_order(asked) == ""
 
 
-def test_who_is_wrongly_taken_for_dead() -> None:
+def test_wrong_suspicion() -> None:
     plights = Plights(run(Hasty(n=2, wrong_suspicions=1), "suspect_wrongly(i=0, j=1)", "ask(i=0)", "trust_again"))
     assert plights.suspected(0, 1, 1) == "node 0 wrongly suspects node 1 from step 1 to 3"
 
 
-def test_who_is_cut_off() -> None:
+def test_partition() -> None:
     trace = run(Hasty(n=3, partitions=1), "partition(apart=1)", "ask(i=0)")
     assert list(dict.fromkeys(Plights(trace).begun(trace.steps[0], trace.initial))) == [
         "nodes 0 and 1 do not reach each other since step 1",
@@ -40,6 +40,6 @@ def test_who_is_cut_off() -> None:
     assert one_way.cut(0, 1, 1) == "node 0 does not reach node 1 since step 1"
 
 
-def test_what_comes_and_goes_in_a_loop() -> None:
+def test_recurring_fault_in_a_loop() -> None:
     trace = run(Hasty(n=2, crashes=UNLIMITED, restarts=UNLIMITED), "crash(i=0)", "restart(i=0)", loop_start=0)
     assert Plights(trace).down(0, 1) == "node 0 is down again and again"

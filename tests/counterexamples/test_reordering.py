@@ -48,7 +48,7 @@ def least_switches(trace: Trace) -> int:
 
 
 @pytest.mark.parametrize("seed", range(12))
-def test_no_order_has_fewer_changes(seed: int) -> None:
+def test_no_order_has_fewer_switches(seed: int) -> None:
     trace = busy_run(3, seed, 6)
     retold = retell(trace, ends_as(trace.states[-1]))  # type: ignore[arg-type]
     assert retold.states[-1] == trace.states[-1]
@@ -65,7 +65,7 @@ def two_lead(trace: Trace) -> bool:
     return sum(bool(trace.view(trace.states[-1], "is_leader", i)) for i in range(3)) > 1
 
 
-def test_a_story_is_told_node_by_node_and_says_so() -> None:
+def test_steps_are_grouped_by_node_with_a_remark() -> None:
     trace = entangled()
     retold = retell(trace, two_lead)
     assert retold.names == ["ask(i=0)", "win(i=0)", "ask(i=2)", trace.names[2], "win(i=2)"]

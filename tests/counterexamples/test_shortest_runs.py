@@ -61,7 +61,7 @@ def costs_of(run: Sequence[tuple[int, int]], fault: Any, actor: Any) -> tuple[in
 
 
 @pytest.mark.parametrize("seed", range(cases(300)))
-def test_no_shortest_run_is_kinder(seed: int) -> None:
+def test_no_shortest_path_is_simpler(seed: int) -> None:
     graph, wanted, fault, actor = random_graph(seed)
     way = clearest_way(graph, wanted, fault, actor)
     for length in range(13):
@@ -82,7 +82,7 @@ def test_no_shortest_run_is_kinder(seed: int) -> None:
         assert way is None
 
 
-def test_faults_come_before_changes_of_the_actor() -> None:
+def test_faults_outweigh_context_switches() -> None:
     """From 0 to 3 either by one fault in one go, or by two actors without any fault."""
     graph = Arrays(
         np.array([0, 2, 3, 4, 4], np.int64),

@@ -107,25 +107,25 @@ def test_a_run_that_ends() -> None:
     assert found.why == "", "nothing went wrong: the model always ends so"
 
 
-def test_what_alone_happens_in_a_loop() -> None:
+def test_rules_of_a_loop_are_listed() -> None:
     found = reason(Turning(n=2))
     assert found.startswith("Steps ") and "(the loop contains only hand_on at nodes 0 and 1)" in found
 
 
-def test_a_loop_is_told_by_a_state_in_which_something_is_wrong() -> None:
+def test_loop_is_described_by_a_violating_state() -> None:
     """Node 1 leads for a while in each round: that moment refutes nothing."""
     found = verdict(Renewing(n=2, crashes=1), "recovery")
     assert found.reason.endswith("permanently: after step 3, nodes 0 and 1 follow node 1, which does not lead.")
     assert found.why == "", "that time passes is nobody's fault"
 
 
-def test_leaders_that_take_turns_are_told_by_a_state_for_each() -> None:
+def test_alternating_leaders_are_described_by_one_state_each() -> None:
     assert reason(Seesaw(n=2, crashes=1), "recovery").endswith(
         ": initially, node 0 leads; node 1 follows node 0, but after step 1, node 0 follows node 1; node 1 leads."
     )
 
 
-def test_faults_and_what_they_keep_from_happening() -> None:
+def test_faults_and_starved_steps() -> None:
     found = reason(Resend(losses=UNLIMITED), "arrives")
     assert found == (
         "Steps 1 and 2 repeat forever (each time with the fault lose; the arrival of the message PING from node 0 to "
@@ -134,13 +134,13 @@ def test_faults_and_what_they_keep_from_happening() -> None:
     )
 
 
-def test_who_ignores_what_with_the_numbers_that_nodes_have() -> None:
+def test_ignored_message_shows_actual_counter_values() -> None:
     """States keep distances between rounds only: told from them, round 1 would be round 0."""
     found = reason(Paxos(n=2), "decision")
     assert "(node 1 ignores the message PREPARE, round=1 from node 0 in step 3)" in found
 
 
-def test_who_need_not_do_anything() -> None:
+def test_only_optional_steps_are_enabled() -> None:
     assert "only faults are enabled, and faults are optional" in reason(ChangRoberts(n=2, crashes=2))
 
 
@@ -154,5 +154,5 @@ class Busy(Waiting):
         self.asked[i] = not self.asked[i]
 
 
-def test_clocks_that_stand_still() -> None:
+def test_zeno_loop() -> None:
     assert verdict(Busy(n=2)).why == "No time passes, because an urgent step (prompt=True) is always enabled."

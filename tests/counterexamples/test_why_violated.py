@@ -26,13 +26,13 @@ def told(trace: Trace) -> tuple[str, frozenset[int]]:
     return words, marked.aside
 
 
-def test_who_leads_and_what_the_other_did_not_know() -> None:
+def test_second_leader_has_not_heard_of_the_first() -> None:
     words, aside = told(run(Hasty(n=3), "ask(i=0)", "ask(i=2)", "win(i=0)", "ask(i=1)", "win(i=1)"))
     assert words == "Node 0 leads from step 3 on; node 1 leads from step 5 on, and has not heard that node 0 leads."
     assert aside == {2}
 
 
-def test_who_was_told_is_not_said_to_know_nothing() -> None:
+def test_informed_node_is_not_called_uninformed() -> None:
     names = ("ask(i=0)", "win(i=0)", "ask(i=1)", "on_message(i=1, sender=0", "on_message(i=1, sender=0", "win(i=1)")
     words, _ = told(run(Hasty(n=2), *names))
     assert words == "Node 0 leads from step 2 on; node 1 leads from step 6 on."
@@ -43,7 +43,7 @@ def test_a_node_that_was_down_is_a_reason() -> None:
     assert found.why.startswith("Node 0 leads from step 3 on, because node 1 is down from step 1 to 4; node 1 leads")
 
 
-def test_steps_are_no_part_only_if_the_run_does_without_them() -> None:
+def test_steps_are_irrelevant_only_if_the_violation_remains_without_them() -> None:
     names = ("ask(i=0)", "ask(i=1)", "on_message(i=1, sender=0", "win(i=0)", "on_message(i=1, sender=0", "win(i=1)")
     trace = run(Hasty(n=2), *names)
     assert told(trace)[1] == {3, 5}
@@ -69,7 +69,7 @@ class Queue(Model):
         return self.heard[1] == 1
 
 
-def test_what_stands_in_the_way_has_its_part() -> None:
+def test_blocking_steps_are_relevant() -> None:
     trace = run(Queue(), "speak", "hear", "hear")
     words, marked = explained(trace, Property("not last", Scope.ALWAYS, lambda m: not m.heard_last()))
     assert marked.aside == frozenset(), "the second word cannot come before the first"
@@ -93,18 +93,18 @@ def test_the_causes_of_real_mistakes(name: str, words: str) -> None:
     assert words in verdict.why
 
 
-def test_a_message_that_is_lost_explains_that_nothing_comes() -> None:
+def test_lost_message_explains_missing_progress() -> None:
     found = check("chang-roberts", n=3, crashes=1).verdict("agreement")
     assert found.why == "The message 3 from node 2 to node 0 is lost in step 3, as node 0 is down since step 1."
 
 
-def test_what_is_forgotten_without_consequence_is_no_reason() -> None:
+def test_harmless_state_loss_is_no_cause() -> None:
     """Whoever draws again forgets its number each time; nobody else rests on that."""
     found = check("randomized", n=2, numbers=3, duplicates=1, order="any").verdict("uniqueness")
     assert "again since" not in found.why and "is duplicated" in found.why
 
 
-def test_a_leader_that_is_gone_and_nobody_notices() -> None:
+def test_unnoticed_leader_crash() -> None:
     found = check("chang-roberts", n=3, crashes=1, announcement=True).verdict("no dead leader")
     assert found.why == "Node 1 is down since step 5, and no node notices."
 
@@ -152,7 +152,7 @@ def test_a_reason_is_not_given_twice() -> None:
     assert len(re.findall("is down", found.why)) == 1
 
 
-def test_who_forgets_is_not_the_sender() -> None:
+def test_state_loss_is_not_attributed_to_the_sender() -> None:
     """``After a message from node 1, because it forgets`` would blame node 1."""
     found = check("randomized", n=2, numbers=3, crashes=1, restarts=1, properties="uniqueness").verdict("uniqueness")
     assert "from node 1, because node 0 forgets status in step 2, when it goes down, and has not heard" in found.why
@@ -183,7 +183,7 @@ def test_who_forgets_is_not_the_sender() -> None:
         ("lamport-literal", "agreement", {"n": 2, "duplicates": 1}, "Step 6 (win(i=1)) makes this inevitable."),
     ],
 )
-def test_where_no_single_event_is_to_blame(name: str, asked: str, parameters: dict[str, Any], words: str) -> None:
+def test_no_single_event_is_to_blame(name: str, asked: str, parameters: dict[str, Any], words: str) -> None:
     assert check(name, properties=asked, **parameters).verdict(asked).why == words
 
 
@@ -192,12 +192,12 @@ def test_ties() -> None:
     assert found.why == "Nodes 0 and 1 choose the same value, 1, infinitely often."
 
 
-def test_a_run_from_which_there_is_no_way_back() -> None:
+def test_inevitable_violation() -> None:
     found = check("chang-roberts", n=3, losses=1).verdict("no dead end")
     assert re.fullmatch(r"The message 3 from node \d to node \d is lost in step 2\.", found.why)
 
 
-def test_nothing_is_said_where_there_is_nothing_to_say() -> None:
+def test_explanation_is_empty_without_a_confirmed_cause() -> None:
     never = Property("never", Scope.QUIESCENT, lambda m: False)
     for trace in (run(Hasty(n=2), "ask(i=0)"), run(Hasty(n=2))):
         assert explained(trace, never) == ("", trace)

@@ -60,7 +60,7 @@ def some_states(system: TransitionSystem, most: int) -> list[CellState]:
 
 
 @pytest.mark.parametrize(("of", "bindings"), CASES)
-def test_successors_that_nobody_wants_are_left_out(of: type[Model], bindings: dict[str, Any]) -> None:
+def test_skipped_successors_are_omitted(of: type[Model], bindings: dict[str, Any]) -> None:
     system = compile_model(of(**bindings))
     native = compile_native(system)
     random = np.random.default_rng(1)
@@ -149,7 +149,7 @@ def test_a_check_depends_on_nothing_but_the_relevant_bits(of: type[Model], bindi
             assert (known ^ found) & (wanted | 1 << 62) == 0
 
 
-def test_uniqueness_depends_on_what_the_nodes_are_and_on_nothing_else() -> None:
+def test_uniqueness_depends_only_on_the_node_states() -> None:
     model = ChangRoberts(n=3)
     system = compile_model(model, [one for one in state_properties(model) if one.name == "uniqueness"])
     native = compile_native(system)
@@ -214,7 +214,7 @@ def test_predicates_over_a_search() -> None:
     assert 0 < masks.sum() < search.states
 
 
-def test_optimized_code_replaces_quick_code() -> None:
+def test_optimized_code_replaces_unoptimized_code() -> None:
     native = compile_native(compile_model(Lamport(n=2)), optimized=False)
     quick = (native.step, native.check)
     assert native.optimizing_takes > 0

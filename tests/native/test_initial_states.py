@@ -76,7 +76,7 @@ def test_initial_states_in_order(of: type[Model], bindings: dict[str, Any]) -> N
     assert [native.layout.unpack(words) for words in native.initial] == list(system.initial_states())
 
 
-def test_a_condition_on_initial_states_that_goes_wrong() -> None:
+def test_model_error_in_the_initial_condition() -> None:
     class Wrong(Handing):
         @initial
         def divides(self) -> bool:

@@ -96,7 +96,7 @@ def test_fields_do_not_overlap(cells: list[Leaf], data: st.DataObject) -> None:
     assert len(sizes) < 2 or sizes[0] + sizes[1] > 64
 
 
-def test_constants_take_no_room() -> None:
+def test_constants_take_no_bits() -> None:
     layout = Layout(system_of([ScalarLeaf(0, 2**40), ScalarLeaf(5, 6)], [{1}], {0: 17}))
     assert list(layout.places) == [1]
     assert layout.pack((17, 6)).tolist() == [1]

@@ -29,7 +29,7 @@ def test_a_function_is_called_by_its_address(optimized: bool) -> None:
     assert code.address("twice") == code.address("twice")
 
 
-def test_what_goes_wrong_in_compiling_is_raised_where_the_code_is_wanted() -> None:
+def test_compile_error_is_raised_by_address() -> None:
     code = MachineCode("define i64 @twice(i64 %x) { nonsense }", False)
     for _ in range(2):
         with pytest.raises(RuntimeError, match="nonsense"):
@@ -46,7 +46,7 @@ def test_steps_for_another_processor(model: Model) -> None:
     assert ARM_ELF in compiler.emit_object(binding.parse_assembly(module.text()))[:20]
 
 
-def test_who_waits_for_code_has_a_deadline() -> None:
+def test_waiting_for_code_respects_the_deadline() -> None:
     lines = "".join(f"  %x{k + 1} = mul i64 %x{k}, %x{k}\n" for k in range(50_000))
     code = MachineCode(f"define i64 @power(i64 %x0) {{\n{lines}  ret i64 %x50000\n}}\n", False)
     with pytest.raises(GaveUp), until(Deadline(0.01)):

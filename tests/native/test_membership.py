@@ -43,7 +43,7 @@ def any_element(
         (61, 2, 0),
     ],
 )
-def test_every_question(bits: int, capacity: int, shortest: int) -> None:
+def test_every_query(bits: int, capacity: int, shortest: int) -> None:
     terms = Terms()
     leaf = FifoLeaf(bits, capacity)
     queue = terms.fifo_cell(0, bits, capacity)
@@ -86,7 +86,7 @@ def queues(values: list[int], shortest: int, capacity: int) -> Any:
                 yield (head,) * (length - len(tail)) + tail
 
 
-def test_what_is_no_question() -> None:
+def test_disjunctions_that_are_not_queries() -> None:
     terms = Terms()
     queue, other = terms.fifo_cell(0, 2, 4), terms.fifo_cell(1, 2, 4)
     flag = terms.cell(2, 0, 1, Kind.BOOL)

@@ -29,7 +29,7 @@ def test_many_rounds_share_their_bars() -> None:
     assert MOST_BARS / 2 < len(list(tree.iter("title"))) <= MOST_BARS
 
 
-def test_the_best_scheduler_is_told_from_the_worst() -> None:
+def test_best_and_worst_schedulers_are_distinguished() -> None:
     better = Distribution("rounds", HALF.worst, tuple(min(part * 2, Fraction(1)) for part in HALF.worst))
     assert PALE in distribution_svg(better) and PALE not in distribution_svg(HALF)
     assert "50.00% to 100.00%" in distribution_svg(better)

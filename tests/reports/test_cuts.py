@@ -20,7 +20,7 @@ def split() -> Trace:
     return run(Hasty(n=3, partitions=1), "ask(i=0)", "partition(apart=2)", "ask(i=1)", "heal()", "win(i=0)")
 
 
-def test_as_long_as_it_lasts() -> None:
+def test_span_covers_the_whole_partition() -> None:
     assert cuts_of(split()) == (Cut("0, 2 | 1", 2, 3),)
     assert cuts_of(run(Hasty(n=3), "ask(i=0)")) == ()
     assert cuts_of(run(Served(n=2, partitions=1), "partition", "heal")) == (Cut("0 | 1", 1, 1),)
@@ -31,12 +31,12 @@ def test_as_long_as_it_lasts() -> None:
     [("01", "0→1"), ("01 10", "0–1"), ("02 20 12 21", "0, 1 | 2"), ("01 10 02 20 12 21", "0 | 1 | 2"),
      ("01 10 02", "0–1, 0→2"), ("20 21", "2→0, 2→1")],
 )  # fmt: skip
-def test_words(broken: str, words: str) -> None:
+def test_labels(broken: str, words: str) -> None:
     names = [f"link_fails(i={link[0]}, j={link[1]})" for link in broken.split()]
     assert cuts_of(run(Hasty(n=3, broken_links=6), *names))[-1].words == words
 
 
-def test_a_run_in_words() -> None:
+def test_partitions_in_the_step_list() -> None:
     told = trace_text(split())
     assert "2  fault: partition(apart=2)\n       cut off: 0, 2 | 1\n" in told
     assert "4  heal()\n       cut off: none\n" in told
@@ -68,7 +68,7 @@ def test_no_line_is_wider_than_the_terminal() -> None:
         assert max(map(len, diagram_text(trace, width).splitlines())) <= width
 
 
-def test_short_lines_where_a_cut_lasts_long_enough() -> None:
+def test_long_partitions_get_narrow_labels() -> None:
     pairs = "2–3, 2–4, 3–4, 5–6"
     for cut, most, lines in [
         (Cut(pairs, 0, 0), 1, [pairs]),

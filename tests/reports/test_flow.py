@@ -21,7 +21,7 @@ def told(flow: Flow) -> list[tuple[int, int, str, int, int | None, str]]:
     ]
 
 
-def test_delivered_lost_dropped_vanished_and_under_way() -> None:
+def test_delivered_lost_dropped_vanished_and_in_transit() -> None:
     flow = flow_of(
         run(
             Hasty(n=3, crashes=1, losses=1),
@@ -65,7 +65,7 @@ def test_links_that_reorder_are_matched_by_content() -> None:
     ]
 
 
-def test_a_doubled_message_has_two_arrows_from_one_sending() -> None:
+def test_duplicated_message_has_two_arrows_from_one_send() -> None:
     flow = flow_of(
         run(
             Hasty(n=2, duplicates=1),
@@ -138,7 +138,7 @@ def test_arrows_of_a_network_that_forgets_nothing(seed: int) -> None:
     ]
 
 
-def test_how_the_nodes_stand_at_the_end() -> None:
+def test_final_statuses() -> None:
     won = ("ask(i=2)", "win(i=2)", "on_message(i=0")
     flow = flow_of(run(Hasty(n=3, crashes=1), *won))
     assert [standing.words for standing in standings(flow)] == ["follows 2", "", "leads"]
@@ -156,7 +156,7 @@ def test_lanes_on_which_nothing_happens_can_be_left_out() -> None:
     assert [short.lane_of(step) for step in short.trace] == [1, 0]
 
 
-def test_who_is_paused_is_told_apart_from_who_is_down() -> None:
+def test_paused_and_down_are_distinguished() -> None:
     flow = flow_of(run(Lease(n=2, pauses=1, crashes=1), "pause(i=0)", "crash(i=1)", "resume(i=0)"))
     assert [(span.lane, span.first, span.last) for span in flow.paused] == [(0, 1, 2)]
     assert [(span.lane, span.first, span.last) for span in flow.down] == [(1, 2, 3)]

@@ -26,7 +26,7 @@ def test_a_trace_is_a_picture() -> None:
     assert "leads" in text
 
 
-def test_the_words_of_messages_stand_above_all_lines() -> None:
+def test_message_labels_are_drawn_above_all_lines() -> None:
     picture = sequence_svg(two_leaders())
     assert 0 < picture.rindex('class="shaft"') < picture.index('class="message"')
 
@@ -39,11 +39,11 @@ def test_a_hostile_trace_is_shown_as_text_and_adds_no_markup() -> None:
     assert {"<script>alert(1)</script>", "\"quoted\" & 'so' \\x1b[31m"} <= set(picture.itertext())
 
 
-def test_a_printed_trace_is_told_step_by_step() -> None:
+def test_printed_trace_lists_its_steps() -> None:
     assert str(two_leaders()) == trace_text(two_leaders())
 
 
-def test_a_mistake_is_its_message_without_the_way_to_it() -> None:
+def test_mistake_is_shown_without_a_traceback() -> None:
     mistake = ModelMistake("a while loop", "loop over a domain", Position("mine.py", 3, 9))
     (shown,) = mistake._render_traceback_()
     assert shown == "ModelMistake: mine.py:3:9: a while loop\n    loop over a domain"
@@ -75,7 +75,7 @@ def test_a_run_in_a_browser(chromium: Browser, tmp_path: Path) -> None:
     assert "uniqueness" in chromium.text(".conclave table")
 
 
-def test_a_run_takes_a_screen_at_most_and_its_words_stand_on_the_left(chromium: Browser, tmp_path: Path) -> None:
+def test_result_fits_one_screen_and_is_left_aligned(chromium: Browser, tmp_path: Path) -> None:
     style = (
         "table { margin: 0 auto; table-layout: fixed } td, th { padding: .5em }"
         "body:not(.markdown) td, body:not(.markdown) th { text-align: right }"  # as notebooks do

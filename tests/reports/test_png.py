@@ -26,7 +26,7 @@ def test_a_picture_has_two_pixels_for_each_of_the_drawing(tmp_path: Path) -> Non
     assert sorted(file.name for file in tmp_path.iterdir()) == ["run.png", "run.svg"]
 
 
-def test_who_has_no_browser_is_told_before_the_work(
+def test_missing_browser_is_reported_before_the_check(
     tmp_path: Path, capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(shutil, "which", lambda name: None)

@@ -297,7 +297,7 @@ def test_a_lasso_is_marked(chromium: Browser, tmp_path: Path) -> None:
     assert "steps 2 to 3 repeat forever" in words
 
 
-def test_a_model_error_is_told_at_the_end(chromium: Browser, tmp_path: Path) -> None:
+def test_model_error_is_reported_at_the_end(chromium: Browser, tmp_path: Path) -> None:
     model = Hasty(n=2, duplicates=UNLIMITED)
     trace = run(model, "ask(i=0)", "duplicate", "duplicate", "win(i=0)")
     assert trace.fault is not None
@@ -307,7 +307,7 @@ def test_a_model_error_is_told_at_the_end(chromium: Browser, tmp_path: Path) -> 
     assert chromium.errors() == []
 
 
-def test_what_holds_says_how_far_that_goes(capsys: pytest.CaptureFixture[str], tmp_path: Path) -> None:
+def test_holding_verdict_states_its_scope(capsys: pytest.CaptureFixture[str], tmp_path: Path) -> None:
     file = tmp_path / "holds.html"
     assert main(["run", "chang-roberts", "n=2", "--bounds", "--report", str(file)]) == 0
     capsys.readouterr()

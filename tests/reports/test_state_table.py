@@ -37,7 +37,7 @@ def told(model: Model) -> dict[str, str]:
     return dict(zip(table.places(), table.cells(model.dump()), strict=True))
 
 
-def test_every_cell_has_its_place() -> None:
+def test_every_cell_has_a_path() -> None:
     model = Notes()
     model.load(next(model.initial_states()))
     assert told(model)["heard[0][1].round"] == ""
@@ -47,7 +47,7 @@ def test_every_cell_has_its_place() -> None:
     assert (cells["seen[1][0]"], cells["trusts[1]"], cells["own[0].word"]) == ("2", "{0}", "YES")
 
 
-def test_maps_within_variables_stand_apart() -> None:
+def test_nested_maps_get_their_own_table() -> None:
     rows = {row.name: row for row in StateTable(Notes()).rows}
     assert rows["heard[0][1]"].heads == ("word", "round") and rows["heard[0][1]"].apart
     assert rows["seen[1]"].heads == ("0", "1") and rows["seen[1]"].apart
@@ -55,7 +55,7 @@ def test_maps_within_variables_stand_apart() -> None:
     assert not rows["own.word"].apart and not rows["trusts"].apart
 
 
-def test_what_never_changes_is_left_out() -> None:
+def test_constant_rows_are_omitted() -> None:
     model = Notes()
     before = next(model.initial_states())
     model.load(before)
@@ -65,5 +65,5 @@ def test_what_never_changes_is_left_out() -> None:
     assert [len(state) for state in data["states"]] == [6, 4]
 
 
-def test_maps_in_maps_in_words() -> None:
+def test_maps_of_maps_as_text() -> None:
     assert variable_words(Notes().variables["seen"], ((0, 1), (0, 0))) == "0: (0: 0, 1: 1), 1: all 0"

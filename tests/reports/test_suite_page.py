@@ -78,7 +78,7 @@ def test_on_a_phone_only_the_matrix_scrolls_sideways(chromium: Browser, tmp_path
     assert chromium.js("return document.documentElement.scrollWidth") == 390
 
 
-def test_only_what_nobody_expected_is_red(chromium: Browser, tmp_path: Path) -> None:
+def test_only_unexpected_results_are_red(chromium: Browser, tmp_path: Path) -> None:
     opened(chromium, tmp_path)
     color = "return getComputedStyle(document.querySelector(arguments[0])).color"
     expected, surprise = (chromium.js(color, f'.matrix a[href="#{k}-uniqueness"]') for k in (1, 2))
@@ -86,6 +86,6 @@ def test_only_what_nobody_expected_is_red(chromium: Browser, tmp_path: Path) -> 
     assert surprise == bad != expected
 
 
-def test_runs_take_little_room_until_they_are_seen() -> None:
+def test_traces_are_compressed_until_shown() -> None:
     rows = [as_expected()] * 10
     assert len(suite_report(rows)) < len(suite_report(rows[:1])) + 9 * 9000

@@ -83,7 +83,7 @@ class Lights(Model):
         self.light[i + 2] = Light.RED
 
 
-def test_a_lasso_says_what_repeats() -> None:
+def test_lasso_marks_its_loop() -> None:
     text = trace_text(run(Lights(), "switch(i=0)", "switch(i=1)", "switch(i=1)", loop_start=1)).splitlines()
     assert text.index("loop:") == text.index("2  switch(i=1)") - 1
     assert text[-1] == "end of the loop: steps 2 to 3 repeat forever"
@@ -119,7 +119,7 @@ def test_a_model_error_names_the_line() -> None:
     assert last.endswith("3 is outside Range(0, 2), the domain of the map")
 
 
-def test_steps_that_have_no_part_are_told_in_a_line_each() -> None:
+def test_irrelevant_steps_take_one_line_each() -> None:
     lines = trace_text(replace(two_leaders(), aside=frozenset({1, 3}))).splitlines()
     assert "1  (ask(i=0))" in lines
     assert lines[lines.index("3  (ask(i=1))") + 1].startswith("4  ")

@@ -1,5 +1,7 @@
-"""What went wrong on the way to a violation that depends on how a run goes on: faults, broken links, the order of
-messages, unlucky choices. Each is told only if the violation does not come without it.
+"""Attributes a violation to faults, broken links, message reordering or unlucky random choices.
+
+This is used for properties that depend on how the run continues. A cause is reported only if a counterfactual confirms
+it.
 """
 
 from __future__ import annotations
@@ -20,36 +22,36 @@ from conclave.runs.trace import TraceStep
 from conclave.runs.words import listed
 
 MOST_INITIAL = 2000
-"""So many initial states are compared with that of the run."""
+"""Number of alternative initial states to try."""
 
 MOST_TOGETHER = 4
-"""So many faults are blamed together, if it is none alone."""
+"""Number of faults that may be blamed jointly if no single fault is a cause."""
 
 MOST_OWN = 2
-"""So many steps are named of those that a loop cannot do without."""
+"""Number of essential loop steps to name."""
 
 _Reason = tuple[str, tuple[Intervention, ...]]
-"""Words, and the runs in which the violation must not come if they are true."""
+"""An explanation, and the interventions that must each prevent the violation for it to be true."""
 
 
 class Blame:
-    """What a run needed that went wrong."""
+    """Finds the events of a trace without which the violation would not occur."""
 
-    def __init__(self, plights: Plights, otherwise: Counterfactual) -> None:
-        self.plights, self.otherwise = plights, otherwise
-        self.trace = plights.trace
+    def __init__(self, faults: Plights, counterfactual: Counterfactual) -> None:
+        self.plights, self.otherwise = faults, counterfactual
+        self.trace = faults.trace
         self._loop = () if self.trace.loop_start is None else self.trace.steps[self.trace.loop_start :]
 
     def found(self) -> list[str]:
-        """All that can be shown, the most telling first."""
-        causes = [[one] for one in self._links()]
+        """Return the confirmed explanations, most informative first."""
+        causes = [[hypothesis] for hypothesis in self._links()]
         causes += [list(self._of_fault(step)) for step in self._faults()]
-        causes += [[one] for one in self._order()]
-        shown = [*self._choices(), *self._shown(causes)] or self._together() or self._hindered(causes)
-        return shown or self._own_steps() or self._settled()
+        causes += [[hypothesis] for hypothesis in self._order()]
+        confirmed = [*self._choices(), *self._shown(causes)] or self._together() or self._hindered(causes)
+        return confirmed or self._own_steps() or self._settled()
 
     def _together(self) -> list[str]:
-        """Faults of which each would have been enough: the violation does not come without all of them."""
+        """Handle overdetermination: find a minimal set of faults that must all be removed to prevent the violation."""
         blamed = {step.number: step for step in self._faults()[:MOST_TOGETHER]}
         if len(blamed) < 2 or not self.otherwise.avoided_by(Intervention(without=frozenset(blamed))):
             return []
@@ -57,169 +59,167 @@ class Blame:
             rest = frozenset(blamed) - {number}
             if self.otherwise.avoided_by(Intervention(without=rest)):
                 del blamed[number]
-        told = [self._plainly(step) for step in blamed.values()]
-        return [" and ".join(told)] if all(told) else []
+        phrases = [self._plainly(step) for step in blamed.values()]
+        return [" and ".join(phrases)] if all(phrases) else []
 
     def _plainly(self, fault: TraceStep) -> str:
-        """What a fault did, in few words."""
         party = self.plights.turned(fault)
         if party is not None and self.plights.is_down(fault.state, party):
             return self.plights.down(party, fault.number)
-        return next((words for words, _ in self._of_fault(fault)), "")
+        return next((text for text, _ in self._of_fault(fault)), "")
 
     def _hindered(self, causes: Sequence[Sequence[_Reason]]) -> list[str]:
-        """The first event without which the property could hold, as luck or the scheduler would have it."""
+        """Describe the first event without which the property could hold under some schedule or random outcome."""
         if not self.otherwise.may_hold(Intervention()):
-            for words, tests in (reason for cause in causes for reason in cause):
+            for text, tests in (reason for cause in causes for reason in cause):
                 if self.otherwise.may_hold(*tests):
-                    return [f"{words}; without that, the property could still hold"]
+                    return [f"{text}; without that, the property could still hold"]
         return []
 
     def _settled(self) -> list[str]:
-        """After which step nothing helps any more."""
+        """Describe the step that makes the violation inevitable."""
         number = self.otherwise.settled_by()
         if number is None:
             return []
         step = self.trace.steps[number - 1]
-        what = str(step.step)
+        action = str(step.step)
         if step.received is not None and step.actor is not None:
-            plights = self.plights
-            sender = plights.name(step.received.source)
-            what = f"{plights.name(step.actor)} takes {plights.said(step.received)} from {sender}"
-        return [f"step {number} ({what}) makes this inevitable"]
+            faults = self.plights
+            sender = faults.name(step.received.source)
+            action = f"{faults.name(step.actor)} takes {faults.said(step.received)} from {sender}"
+        return [f"step {number} ({action}) makes this inevitable"]
 
     def _own_steps(self) -> list[str]:
-        """Steps of the algorithm itself without which no loop refutes the property, such as each new ballot of two."""
-        own: dict[Step, list[str]] = {}
+        """Describe algorithm steps that every violating loop needs, such as the new ballots of dueling proposers."""
+        occurrences: dict[Step, list[str]] = {}
         for step in self._loop:
-            is_own = step.rule.timing is not Timing.TICK and not step.is_fault_of_environment
-            if is_own and step.rule.network is None:
-                own.setdefault(step.step, []).append(str(step.number))
-        needed = islice(filter(self.otherwise.ends_without, own), MOST_OWN)
-        words = [f"{one} in step{'s' * (len(own[one]) > 1)} {listed(own[one])}" for one in needed]
-        return [f"without {', or without '.join(words)}, the property would hold"] if words else []
+            is_algorithm = step.rule.timing is not Timing.TICK and not step.is_fault_of_environment
+            if is_algorithm and step.rule.network is None:
+                occurrences.setdefault(step.step, []).append(str(step.number))
+        needed = islice(filter(self.otherwise.ends_without, occurrences), MOST_OWN)
+        phrases = [
+            f"{essential} in step{'s' * (len(occurrences[essential]) > 1)} {listed(occurrences[essential])}"
+            for essential in needed
+        ]
+        return [f"without {', or without '.join(phrases)}, the property would hold"] if phrases else []
 
-    def of_faults(self, told: Collection[int]) -> list[str]:
-        """What can be shown of faults that have not been told, and do not concern a party whose crash has been."""
-        parties = [self.plights.turned(step) for step in self.trace if step.number in told]
-        left = [step for step in self._faults() if step.number not in told]
-        left = [step for step in left if (party := self.plights.turned(step)) is None or party not in parties]
-        return self._shown([list(self._of_fault(step)) for step in left])
+    def of_faults(self, reported: Collection[int]) -> list[str]:
+        """Explain the faults that are not in ``reported`` and do not concern a party whose crash is."""
+        parties = [self.plights.turned(step) for step in self.trace if step.number in reported]
+        remaining = [step for step in self._faults() if step.number not in reported]
+        remaining = [step for step in remaining if (party := self.plights.turned(step)) is None or party not in parties]
+        return self._shown([list(self._of_fault(step)) for step in remaining])
 
     def _shown(self, causes: Sequence[Sequence[_Reason]]) -> list[str]:
-        """The first words about each cause that a replay confirms."""
-        shown = (next((words for words, tests in cause if self.otherwise.avoided_by(*tests)), "") for cause in causes)
-        told = list(dict.fromkeys(filter(None, shown)))
-        return [
-            one for one in told if not any(one != other and re.search(rf"{re.escape(one)}\b", other) for other in told)
-        ]
+        """Return the first confirmed explanation of each cause, dropping those that another one contains."""
+        firsts = (next((text for text, tests in cause if self.otherwise.avoided_by(*tests)), "") for cause in causes)
+        texts = list(dict.fromkeys(filter(None, firsts)))
+        return [s for s in texts if not any(s != t and re.search(rf"{re.escape(s)}\b", t) for t in texts)]
 
     def _faults(self) -> list[TraceStep]:
-        """The faults of the run; lost messages first."""
+        """Return the fault steps of the trace, message losses first."""
         faults = [step for step in self.trace if step.is_fault_of_environment]
         return sorted(faults, key=lambda step: step.rule.action is not Action.LOSE)
 
     def _of_fault(self, step: TraceStep) -> Iterator[_Reason]:
-        """What a fault did, in several words, the most telling first."""
-        plights, number = self.plights, step.number
+        """Yield candidate explanations for a fault, most informative first."""
+        faults, number = self.plights, step.number
         without = Intervention(without=frozenset({number}))
-        lost = [arrow for arrow in plights.arrows if arrow.fate not in (Fate.RECEIVED, Fate.UNDERWAY)]
+        lost = [arrow for arrow in faults.arrows if arrow.fate not in (Fate.RECEIVED, Fate.UNDERWAY)]
         if step.rule.action is Action.LOSE:
             for arrow in lost:
                 if arrow.end == number:
-                    yield plights.lost(arrow), (without, _delivered(arrow, number, {number}))
+                    yield faults.lost(arrow), (without, _delivered(arrow, number, {number}))
         elif step.rule.action is Action.DUPLICATE:
-            yield from ((plights.out_of_order(one), (without,)) for one in plights.arrows if one.doubled == number)
-        party = plights.turned(step)
-        if party is not None and plights.is_down(step.state, party):
+            yield from ((faults.out_of_order(copy), (without,)) for copy in faults.arrows if copy.doubled == number)
+        party = faults.turned(step)
+        if party is not None and faults.is_down(step.state, party):
             if self._is_followed(step, party) and self._is_unnoticed(step, party):
-                yield f"{plights.down(party, number)}, and no node notices", (without,)
+                yield f"{faults.down(party, number)}, and no node notices", (without,)
             for arrow in reversed(lost):
                 if arrow.message.target == party and arrow.end == number:
-                    yield plights.lost(arrow), (without, _delivered(arrow, number, set()))
+                    yield faults.lost(arrow), (without, _delivered(arrow, number, set()))
                 elif arrow.message.target == party and self._is_missed(step, party, arrow):
-                    yield plights.lost(arrow), (without,)
-            yield plights.down(party, number), (without,)
+                    yield faults.lost(arrow), (without,)
+            yield faults.down(party, number), (without,)
         elif party is not None:
-            crash = max(
-                (one.number for one in self.trace.steps[: number - 1] if plights.turned(one) == party), default=0
-            )
-            yield plights.down(party, number - 1), (without, Intervention(without=frozenset({crash})))
-            yield f"{plights.name(party)} restarts in step {number}", (without,)
-        elif step.actor is not None and plights.is_paused(step.state, step.actor):
-            yield plights.paused(step.actor, number), (without,)
-        yield from ((words, (without,)) for words in plights.begun(step, step.before))
+            crash = max((s.number for s in self.trace.steps[: number - 1] if faults.turned(s) == party), default=0)
+            yield faults.down(party, number - 1), (without, Intervention(without=frozenset({crash})))
+            yield f"{faults.name(party)} restarts in step {number}", (without,)
+        elif step.actor is not None and faults.is_paused(step.state, step.actor):
+            yield faults.paused(step.actor, number), (without,)
+        yield from ((text, (without,)) for text in faults.begun(step, step.before))
         if step.rule.network is None:
             yield f"in step {number}, {step.step} happens", (without,)
 
     def _is_followed(self, crash: TraceStep, party: Plain) -> bool:
-        """Whether a party leads when it crashes, or others follow it in the end."""
-        ask, last = self.plights.ask, self.trace.states[-1]
-        others = (i for i in self.trace.nodes if i != party and ask(last, "is_alive", i) is True)
-        return ask(crash.before, "is_leader", party) is True or any(ask(last, "leader_of", i) == party for i in others)
+        """Return whether the party is leader when it crashes, or is followed by a live node in the last state."""
+        query, last = self.plights.ask, self.trace.states[-1]
+        survivors = (i for i in self.trace.nodes if i != party and query(last, "is_alive", i) is True)
+        return query(crash.before, "is_leader", party) is True or any(
+            query(last, "leader_of", i) == party for i in survivors
+        )
 
     def _lost_anyway(self, crash: int, arrow: Arrow) -> Intervention:
-        """No crash, but the message does not arrive all the same."""
+        """Return an intervention that removes the crash but still loses the message."""
         name, ends = arrow.message.network, (arrow.message.source, arrow.message.target)
-        cell, of = [list(self.trace.model.variables).index(name)], self.trace.model.variables[name]
+        path, value_type = [list(self.trace.model.variables).index(name)], self.trace.model.variables[name]
         for end in ends:
-            assert isinstance(of, MapType)
-            cell.append(of.keys.index(end))
-            of = of.of
-        return Intervention(frozenset({crash}), kept={arrow.sent: (tuple(cell),)})
+            assert isinstance(value_type, MapType)
+            path.append(value_type.keys.index(end))
+            value_type = value_type.of
+        return Intervention(frozenset({crash}), kept={arrow.sent: (tuple(path),)})
 
     def _is_unnoticed(self, crash: TraceStep, party: Plain) -> bool:
-        """Whether all others take the same steps without the crash of a party."""
+        """Return whether all other parties take the same steps without the crash."""
         run = self.otherwise.run(Intervention(without=frozenset({crash.number})))
-        again = {moment.number: moment.step for moment in run or ()}
+        replayed = {point.number: point.step for point in run or ()}
         later = [step for step in self.trace.steps[crash.number :] if step.actor != party]
-        return run is not None and all(again.get(step.number) == step.step for step in later)
+        return run is not None and all(replayed.get(step.number) == step.step for step in later)
 
     def _is_missed(self, crash: TraceStep, party: Plain, arrow: Arrow) -> bool:
-        """Whether a party is down from a crash until a message to it is lost, and its loss alone does as much harm."""
+        """Return whether the party stays down until the message is lost, and that loss alone causes the violation."""
         assert arrow.end is not None
-        is_still = crash.number < arrow.end and all(
+        is_still_down = crash.number < arrow.end and all(
             self.plights.is_down(state, party) for state in self.trace.states[crash.number : arrow.end + 1]
         )
-        return is_still and not self.otherwise.avoided_by(self._lost_anyway(crash.number, arrow))
+        return is_still_down and not self.otherwise.avoided_by(self._lost_anyway(crash.number, arrow))
 
     def _links(self) -> Iterator[_Reason]:
-        """Which two nodes are never linked, where one more link would have been enough."""
-        plights, trace = self.plights, self.trace
+        """Yield a hypothesis for each pair of nodes that is never connected but could have been."""
+        faults, trace = self.plights, self.trace
         for i, j in combinations(trace.nodes, 2):
-            if not all(plights.is_cut(state, i, j) for state in trace.states):
+            if not all(faults.is_cut(state, i, j) for state in trace.states):
                 continue
-            others = [pair for pair in combinations(trace.nodes, 2) if pair != (i, j)]
-            cuts = [plights.is_cut(trace.initial, *pair) for pair in others]
+            other_pairs = [pair for pair in combinations(trace.nodes, 2) if pair != (i, j)]
+            cuts = [faults.is_cut(trace.initial, *pair) for pair in other_pairs]
             for state in islice(trace.model.initial_states(), MOST_INITIAL):
-                linked = not plights.is_cut(state, i, j)
-                if linked and [plights.is_cut(state, *pair) for pair in others] == cuts:
-                    yield plights.cut(i, j, 0), (Intervention(initial=state),)
+                linked = not faults.is_cut(state, i, j)
+                if linked and [faults.is_cut(state, *pair) for pair in other_pairs] == cuts:
+                    yield faults.cut(i, j, 0), (Intervention(initial=state),)
                     break
 
     def _order(self) -> Iterator[_Reason]:
-        """That a message arrives before one that was sent earlier."""
         for arrow in self.plights.arrows:
             if self.plights.overtaken(arrow) is not None:
                 yield self.plights.out_of_order(arrow), (in_order(self.plights, arrow),)
 
     def _choices(self) -> list[str]:
-        """What is chosen at random in a loop, where other choices can end it."""
+        """Describe the loop's random choices if other outcomes could satisfy the property, or else that time stops."""
         if not self._loop:
             return []
-        told = draws(self.trace, self._loop)
+        luck = draws(self.trace, self._loop)
         clocks = stopped_clocks(self.trace, self._loop)
-        return [told] if told and self.otherwise.can_end_well(self._loop[0].number - 1) else [clocks] if clocks else []
+        return [luck] if luck and self.otherwise.can_end_well(self._loop[0].number - 1) else [clocks] if clocks else []
 
 
-def in_order(plights: Plights, arrow: Arrow) -> Intervention:
-    """A message comes once, and in its turn."""
+def in_order(faults: Plights, arrow: Arrow) -> Intervention:
+    """Return an intervention that undoes the duplication or reordering of a message."""
     if arrow.doubled is not None:
         return Intervention(without=frozenset({arrow.doubled}))
-    earlier = plights.overtaken(arrow)
+    earlier = faults.overtaken(arrow)
     return Intervention() if earlier is None or arrow.end is None else Intervention(first={arrow.end: earlier.message})
 
 
 def _delivered(arrow: Arrow, number: int, without: set[int]) -> Intervention:
-    """The message arrives before a step."""
     return Intervention(frozenset(without), {number: arrow.message})

@@ -1,4 +1,4 @@
-"""Among the shortest counterexamples to a property of states, the one that is easiest to tell."""
+"""Replaces the counterexample of a state property with the simplest one of the same minimal length."""
 
 from __future__ import annotations
 
@@ -19,22 +19,22 @@ from conclave.search.exploration import Exploration
 from conclave.search.memory.state_graph import StateGraph, build_graph, evaluate, has_expanded
 
 MOST_STATES = 500_000
-"""Where more states are as near as the violation, the first one found is told: choosing would take too long."""
+"""With more states up to the violation's depth, minimization is too slow and the first counterexample is kept."""
 
 
-def clearest(exploration: Exploration, run: Run) -> Run:
-    """The run with each violation shown by one of its shortest counterexamples: the fewest faults come first.
+def clearest(exploration: Exploration, result: Run) -> Run:
+    """Give each violation a shortest counterexample with the fewest faults, then the fewest context switches.
 
-    To choose, all states must be known that are as near as the violation.
+    This requires that the search has expanded all states up to the violation's depth.
     """
-    places = {one.name: k for k, one in enumerate(exploration.properties)}
-    open_ = [verdict for verdict in run.verdicts if _has_choice(exploration, verdict)]
-    open_ = [verdict for verdict in open_ if not exploration.properties[places[verdict.property]].is_about_steps]
-    if not open_:
-        return run
-    near = _Near(exploration, max(len(verdict.trace or ()) for verdict in open_) + 1)
-    told = {verdict.property: near.clearest(places[verdict.property], verdict) for verdict in open_}
-    return replace(run, verdicts=tuple(told.get(verdict.property, verdict) for verdict in run.verdicts))
+    indices = {prop.name: k for k, prop in enumerate(exploration.properties)}
+    todo = [verdict for verdict in result.verdicts if _has_choice(exploration, verdict)]
+    todo = [verdict for verdict in todo if not exploration.properties[indices[verdict.property]].is_about_steps]
+    if not todo:
+        return result
+    minimizer = _Near(exploration, max(len(verdict.trace or ()) for verdict in todo) + 1)
+    minimized = {verdict.property: minimizer.clearest(indices[verdict.property], verdict) for verdict in todo}
+    return replace(result, verdicts=tuple(minimized.get(verdict.property, verdict) for verdict in result.verdicts))
 
 
 def _has_choice(exploration: Exploration, verdict: Verdict) -> bool:
@@ -46,7 +46,7 @@ def _has_choice(exploration: Exploration, verdict: Verdict) -> bool:
 
 
 class _Near:
-    """The states of the first few levels with their steps: looked at once for all violations."""
+    """The state graph of the first BFS levels, built once for all violations."""
 
     def __init__(self, exploration: Exploration, levels: int) -> None:
         assert exploration.search.nearest is not None
@@ -58,21 +58,21 @@ class _Near:
         self._masks: dict[int, NDArray[np.uint64]] = {}
 
     def clearest(self, k: int, verdict: Verdict) -> Verdict:
-        """The verdict about the k-th property, shown by the shortest run that is easiest to tell."""
+        """Return the verdict of the k-th property with its simplest shortest counterexample."""
         exploration, graph = self._exploration, self._graph
-        one, search, unpack = exploration.properties[k], self._search, exploration.native.layout.unpack
-        way = clearest_way(graph, self._violating(k, one), self._faults, self._actors)
-        if way is None or len(way.steps) != len(verdict.trace or ()):
-            raise ReplayError(f"another run leads to a violation of {one.name} in the state graph")
-        steps, number = [], way.initial
-        for label, target in way.steps:
+        prop, search, unpack = exploration.properties[k], self._search, exploration.native.layout.unpack
+        path = clearest_way(graph, self._violating(k, prop), self._faults, self._actors)
+        if path is None or len(path.steps) != len(verdict.trace or ()):
+            raise ReplayError(f"another run leads to a violation of {prop.name} in the state graph")
+        steps, number = [], path.initial
+        for label, target in path.steps:
             steps.append(exploration.system.step(self._labels.original(label), unpack(search.state(number))))
             number = target
-        initial = exploration.system.decode(unpack(search.state(way.initial)))
+        initial = exploration.system.decode(unpack(search.state(path.initial)))
         trace = replay(exploration.model, initial, steps)
-        return refuted(Judge(verdict.engine, verdict.scope), one, trace)
+        return refuted(Judge(verdict.engine, verdict.scope), prop, trace)
 
-    def _violating(self, k: int, one: Property) -> BoolArray:
+    def _violating(self, k: int, prop: Property) -> BoolArray:
         part, bit = divmod(k, PER_CHECK)
         if part not in self._masks:
             threads = self._exploration.request.threads
@@ -80,12 +80,12 @@ class _Near:
         masks = self._masks[part]
         violating = np.zeros(self._graph.offsets.size - 1, np.bool_)
         violating[: masks.size] = masks >> np.uint64(bit) & np.uint64(1)
-        violating[: masks.size] &= _asked(self._graph, self._labels.asked_beside(one.scope))[: masks.size]
+        violating[: masks.size] &= _asked(self._graph, self._labels.asked_beside(prop.scope))[: masks.size]
         return violating
 
 
-def _asked(graph: StateGraph, beside: BoolArray) -> BoolArray:
-    """The states, of those that have been expanded, with only such steps beside which a property is asked."""
-    counted = ~beside[graph.labels]
-    total = np.concatenate(([0], np.cumsum(counted, dtype=np.int64)))
+def _asked(graph: StateGraph, is_allowed: BoolArray) -> BoolArray:
+    """Mark the expanded states in which a property applies: those whose outgoing labels are all allowed."""
+    disallowed = ~is_allowed[graph.labels]
+    total = np.concatenate(([0], np.cumsum(disallowed, dtype=np.int64)))
     return np.asarray(total[graph.offsets[1:]] == total[graph.offsets[:-1]], np.bool_)

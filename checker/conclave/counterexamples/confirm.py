@@ -1,7 +1,7 @@
-"""What the temporal engine reports, seen once more by the reference interpreter.
+"""Confirms the lassos of the temporal engine with the reference interpreter.
 
-A lasso is replayed step by step; then the interpreter itself says what is possible in each state, so that it is the
-interpreter that finds the loop closed and fair, and the formula violated.
+The interpreter replays the lasso and recomputes the enabled steps in each state. It thus establishes independently that
+the loop closes, is fair and violates the formula.
 """
 
 from __future__ import annotations
@@ -25,10 +25,12 @@ from conclave.runs.trace import Trace
 
 
 class Observer:
-    """Looks at the states of a model through the interpreter."""
+    """Evaluates atoms, enabled steps and fairness groups with the interpreter."""
 
     def __init__(self, model: Model, growing: Collection[str] = ()) -> None:
-        """growing: kinds of endless numbers that grow for ever, so that no message with one stays on its way."""
+        """``growing`` names the counters that grow without bound, so a message that holds one cannot stay in
+        transit.
+        """
         self.model = model
         self.growing = growing
         self.interpreter = Interpreter(model)
@@ -36,83 +38,82 @@ class Observer:
         self._rules = {rule.name: rule for rule in model.rules}
         self._groups: dict[Hashable, int] = {}
         self._enabled: dict[State, tuple[Step, ...]] = vars(model).setdefault(ENABLED_STEPS, {})
-        """Shared by all observers of the model: the counterexamples of its properties pass the same states."""
+        """Cached on the model, because the counterexamples of its properties share many states."""
 
     def enabled(self, state: State) -> tuple[Step, ...]:
-        """Every step that is possible in a state, be it beyond the horizon."""
-        found = self._enabled.get(state)
-        if found is None:
-            found = self._enabled[state] = tuple(self.interpreter.possible(state))
-        return found
+        """Return the enabled steps, including those that cross the horizon."""
+        steps = self._enabled.get(state)
+        if steps is None:
+            steps = self._enabled[state] = tuple(self.interpreter.possible(state))
+        return steps
 
     def group(self, step: Step) -> int:
-        """The number of the instance that a step belongs to, as far as fairness goes; -1 where nothing is owed."""
+        """Return the index of a step's fairness constraint, or -1 if it has none."""
         rule = self._rules[step.rule]
-        grows = any(kind.name in self.growing for a in step.arguments for kind, _ in numbers_in(a.type, a.value))
+        grows = any(counter.name in self.growing for a in step.arguments for counter, _ in numbers_in(a.type, a.value))
         group = rule.group(step.arguments)
         if rule.fairness is Owed.NONE or (grows and group is None and rule.fairness is not Owed.STRONG):
             return -1
-        told = {parameter.name for parameter in rule.parameters if not parameter.drawn}
+        key_names = {parameter.name for parameter in rule.parameters if not parameter.drawn}
         if rule.network is not None:
-            told.update(rule.message_names)
-        key = group or (step.rule, tuple((a.name, self._same(a)) for a in step.arguments if a.name in told))
+            key_names.update(rule.message_names)
+        key = group or (step.rule, tuple((a.name, self._same(a)) for a in step.arguments if a.name in key_names))
         if key not in self._groups:
             self._groups[key] = len(self.kinds)
             self.kinds.append(STRONG if rule.fairness is Owed.STRONG else WEAK)
         return self._groups[key]
 
     def _same(self, argument: Argument) -> Plain:
-        """What is given for a parameter, but for endless numbers that grow for ever."""
+        """Return an argument's value with the growing counters set to 0."""
         return moved(argument.type, argument.value, lambda kind, number: 0 if kind.name in self.growing else number)
 
     def holds(self, atom: Atom, state: State) -> bool:
-        """Whether a predicate holds in a state."""
         return bool(self.interpreter.evaluate(applied(atom), state))
 
-    def moment(self, state: State, step: Step | None, claim: Formula) -> Moment:
-        """What a formula and fairness see of a state and the step that is taken out of it (None: none, for ever)."""
-        groups = {self.group(one) for one in self.enabled(state)} - {-1}
+    def moment(self, state: State, step: Step | None, formula: Formula) -> Moment:
+        """Return the atoms and fairness groups at one position. ``step`` is None if the run stutters forever."""
+        groups = {self.group(enabled) for enabled in self.enabled(state)} - {-1}
         return Moment(
             state,
-            frozenset(name for name, atom in atoms_of(claim).items() if self.holds(atom, state)),
-            frozenset() if step is None else frozenset(name for name in steps_of(claim) if self.is_named(step, name)),
+            frozenset(name for name, atom in atoms_of(formula).items() if self.holds(atom, state)),
+            frozenset() if step is None else frozenset(name for name in steps_of(formula) if self.is_named(step, name)),
             frozenset(groups),
             frozenset() if step is None else frozenset({self.group(step)} - {-1}),
         )
 
     def is_named(self, step: Step, text: str) -> bool:
-        """Whether a name in a formula means this step."""
+        """Return whether a step name in a formula matches this step."""
         return is_named(self.model, text, step.rule, step.arguments)
 
 
 def applied(atom: Atom) -> Callable[[Any], Any]:
-    """The predicate of an atom as a function of the model alone."""
+    """Return the atom's predicate with its arguments bound."""
     predicate = atom.predicate
     assert predicate is not None
     return lambda model: predicate(model, *atom.arguments)
 
 
-def observed(trace: Trace, claim: Formula) -> tuple[ObservedRun, list[Kind]]:
-    """A lasso as the interpreter sees it, and the kind of each fairness group that it met.
+def observed(trace: Trace, formula: Formula) -> tuple[ObservedRun, list[Kind]]:
+    """Return the lasso as the interpreter sees it, and the kind of each fairness group.
 
-    Raises ``ReplayError`` where the run is said to end in a state in which something has to happen still.
+    Raises ``ReplayError`` if the run stops although a fair step is enabled.
     """
     assert trace.loop_start is not None
     observer = Observer(trace.model, growth(trace))
-    moments = [observer.moment(step.before, step.step, claim) for step in trace]
+    positions = [observer.moment(step.before, step.step, formula) for step in trace]
     last = trace.states[-1]
     if trace.loop_start == len(trace):
-        due = [step for step in observer.enabled(last) if observer.group(step) >= 0]
-        if due:
-            raise ReplayError(f"the run is said to end where {due[0]} has to happen")
-        moments.append(observer.moment(last, None, claim))
-    return ObservedRun(tuple(moments), trace.loop_start, last), observer.kinds
+        fair_steps = [step for step in observer.enabled(last) if observer.group(step) >= 0]
+        if fair_steps:
+            raise ReplayError(f"the run is said to end where {fair_steps[0]} has to happen")
+        positions.append(observer.moment(last, None, formula))
+    return ObservedRun(tuple(positions), trace.loop_start, last), observer.kinds
 
 
-def confirm_lasso(trace: Trace, claim: Formula) -> ObservedRun:
-    """The lasso as observed; raises ``ReplayError`` unless it is fair and violates the formula."""
-    run, kinds = observed(trace, claim)
-    problems = check_lasso(run, claim, kinds)
+def confirm_lasso(trace: Trace, formula: Formula) -> ObservedRun:
+    """Return the observed lasso, or raise ``ReplayError`` unless it is fair and violates the formula."""
+    run, kinds = observed(trace, formula)
+    problems = check_lasso(run, formula, kinds)
     if problems:
-        raise ReplayError(f"the run that is to refute {claim} does not: {'; '.join(problems)}")
+        raise ReplayError(f"the run that is to refute {formula} does not: {'; '.join(problems)}")
     return run

@@ -1,4 +1,4 @@
-"""How a run can go on without further faults, as the reference interpreter finds it; few states, all of them."""
+"""Exhaustively explores the fault-free continuations of a run with the reference interpreter."""
 
 from __future__ import annotations
 
@@ -22,12 +22,12 @@ from conclave.runs.interpreter import Interpreter, StepOutcome
 from conclave.runs.replay import ReplayError
 
 MOST_STATES = 1000
-"""So many states are looked at to explain a run, in about half a second."""
+"""The state budget for explaining one run, about half a second of work."""
 
 
 @dataclass(frozen=True)
 class Moment:
-    """A state of a run, and the step that led there; ``number``: which one of another run that step is, if any."""
+    """A state and the step that led to it. ``number`` is that step's number in the original trace, if any."""
 
     state: State
     step: Step | None = None
@@ -35,99 +35,102 @@ class Moment:
 
 
 class Continuations:
-    """What a model can do from some states on while no fault happens.
+    """Queries on the runs that continue from a state without faults.
 
-    All questions raise ``ReplayError`` where there are too many states.
+    All queries raise ``ReplayError`` if the state budget is exceeded.
     """
 
-    def __init__(self, model: Model, known: dict[State, list[StepOutcome]] | None = None) -> None:
-        """known: shared by the runs of a model, so that what follows from a state is worked out once."""
+    def __init__(self, model: Model, cache: dict[State, list[StepOutcome]] | None = None) -> None:
+        """``cache`` holds computed successors and can be shared among the traces of one model."""
         self.model = model
         self._interpreter = Interpreter(model)
         self._rules = {rule.name: rule for rule in model.rules}
         self._own = [rule for rule in model.rules if rule.kind is not RuleKind.FAULT]
-        self._most = MOST_STATES // 3 if model.counting else MOST_STATES  # endless numbers take time
-        self._known = {} if known is None else known
+        self._most = MOST_STATES // 3 if model.counting else MOST_STATES  # Unbounded counters make steps slower.
+        self._known = {} if cache is None else cache
         self._seen: set[State] = set()
 
     def outcomes(self, state: State) -> list[StepOutcome]:
-        """Every enabled step that is no fault."""
+        """Return the outcomes of all enabled steps that are not faults."""
         keep_going()
         self._seen.add(state)
         if len(self._seen) > self._most:
             raise ReplayError("the run can go on in too many ways")
         if state not in self._known:
-            found = (self._interpreter.perform(state, step) for step in self._interpreter.steps(state, self._own))
-            self._known[state] = [outcome for outcome in found if outcome is not None]
+            results = (self._interpreter.perform(state, step) for step in self._interpreter.steps(state, self._own))
+            self._known[state] = [outcome for outcome in results if outcome is not None]
         return self._known[state]
 
     def _reachable(self, start: State) -> Iterator[State]:
-        """A state, and all that follow from it; what follows is worked out when the next one is wanted."""
-        seen, waiting = {start}, [start]
-        while waiting:
-            state = waiting.pop()
+        """Lazily yield the states that are reachable from ``start``."""
+        seen, stack = {start}, [start]
+        while stack:
+            state = stack.pop()
             yield state
             for outcome in self.outcomes(state):
                 if outcome.state is not None and outcome.state not in seen:
                     seen.add(outcome.state)
-                    waiting.append(outcome.state)
+                    stack.append(outcome.state)
 
-    def always_ends_well(self, start: State, asked: Property) -> bool:
-        """Whether a property of quiescent or terminal states holds wherever the model comes to rest."""
+    def always_ends_well(self, start: State, prop: Property) -> bool:
+        """Return whether a property of quiescent or terminal states holds in all such reachable states."""
         return all(
-            self._interpreter.evaluate(asked.function, state)
+            self._interpreter.evaluate(prop.function, state)
             for state in self._reachable(start)
-            if self._is_asked(state, asked)
+            if self._is_asked(state, prop)
         )
 
-    def can_end_well(self, start: State, asked: Property) -> bool:
-        """Whether the model can come to rest in a state in which such a property holds."""
+    def can_end_well(self, start: State, prop: Property) -> bool:
+        """Return whether such a property holds in at least one of them."""
         return any(
-            self._is_asked(state, asked) and self._interpreter.evaluate(asked.function, state)
+            self._is_asked(state, prop) and self._interpreter.evaluate(prop.function, state)
             for state in self._reachable(start)
         )
 
-    def _is_asked(self, state: State, asked: Property) -> bool:
-        """Whether a property of states at rest is asked in a state; ``ReplayError`` where that cannot be told."""
+    def _is_asked(self, state: State, prop: Property) -> bool:
+        """Return whether the property applies to a state. Raises ``ReplayError`` at a model error or the horizon."""
         outcomes = self.outcomes(state)
-        if not all(is_asked_beside(self._rules[outcome.step.rule], asked.scope) for outcome in outcomes):
+        if not all(is_asked_beside(self._rules[outcome.step.rule], prop.scope) for outcome in outcomes):
             return False
         if any(outcome.state is None for outcome in outcomes) or self._interpreter.is_at_horizon(state):
             raise ReplayError("the run can go on in a way that the model does not tell")
         return True
 
-    def always_fail(self, run: Sequence[Moment], asked: Property | Formula) -> bool:
-        """Whether every run that begins like this one violates a property, and none leaves the model."""
+    def always_fail(self, run: Sequence[Moment], prop: Property | Formula) -> bool:
+        """Return whether every extension of the run violates the property and stays inside the bounds."""
         states = list(self._reachable(run[-1].state))
         if any(self._interpreter.is_at_horizon(state) for state in states):
             return False
-        if isinstance(asked, Formula):
-            return self.always_satisfy(run, Not(asked))
+        if isinstance(prop, Formula):
+            return self.always_satisfy(run, Not(prop))
         numbers = {state: number for number, state in enumerate(states)}
-        after = [[numbers[one.state] for one in self.outcomes(state) if one.state is not None] for state in states]
-        return _always_ends(after) and not self.can_end_well(run[-1].state, asked)
+        successors = [
+            [numbers[outcome.state] for outcome in self.outcomes(state) if outcome.state is not None]
+            for state in states
+        ]
+        return _always_ends(successors) and not self.can_end_well(run[-1].state, prop)
 
-    def can_reach(self, start: State, claim: Formula) -> bool:
-        """Whether what a formula of branching time wants to stay within reach can be reached from a state."""
-        goal = goal_of(claim)
+    def can_reach(self, start: State, formula: Formula) -> bool:
+        """Return whether the goal ``p`` of the CTL formula ``AG EF p`` is reachable from a state."""
+        goal = goal_of(formula)
         return goal is not None and self._can_reach(start, [goal])
 
-    def can_satisfy(self, start: State, claim: Formula) -> bool:
-        """Whether something can happen from a state on that makes a formula true of the run."""
-        return self._can_reach(start, list(_goals(claim)))
+    def can_satisfy(self, start: State, formula: Formula) -> bool:
+        """Return whether a state is reachable that satisfies the formula regardless of what follows."""
+        return self._can_reach(start, list(_goals(formula)))
 
     def _can_reach(self, start: State, goals: Sequence[Formula]) -> bool:
         observer = Observer(self.model)
         return any(is_true(observer, goal, state) for state in self._reachable(start) for goal in goals)
 
-    def always_satisfy(self, run: Sequence[Moment], claim: Formula, never: Step | None = None) -> bool:
-        """Whether a formula of linear time holds of every fair run that begins like this one.
+    def always_satisfy(self, run: Sequence[Moment], formula: Formula, never: Step | None = None) -> bool:
+        """Return whether an LTL formula holds on every fair extension of the run.
 
-        never: a step that is not taken from then on, and of which nothing is owed.
+        excluded: a step that the extensions never take and that is exempt from fairness.
         """
-        observer, goals = Observer(self.model), list(_goals(claim))
-        states = [moment.state for moment in run]
-        edges = [[(moment.step, number)] for number, moment in enumerate(run[1:], start=1) if moment.step is not None]
+        observer, goals = Observer(self.model), list(_goals(formula))
+        states = [point.state for point in run]
+        edges = [[(point.step, number)] for number, point in enumerate(run[1:], start=1) if point.step is not None]
         numbers = {states[-1]: len(states) - 1}
         while len(edges) < len(states):
             state, outgoing = states[len(edges)], list[tuple[Step, int]]()
@@ -146,48 +149,48 @@ class Continuations:
             if not outgoing and self._interpreter.is_at_horizon(state):
                 raise ReplayError("the run can go on to the horizon")
             edges.append(outgoing)
-        return self._holds(observer, states, edges, claim)
+        return self._holds(observer, states, edges, formula)
 
-    def can_be_satisfied(self, run: Sequence[Moment], claim: Formula) -> bool:
-        """Whether a formula of linear time holds of some fair run that begins like this one."""
-        return not self.always_satisfy(run, Not(claim))
+    def can_be_satisfied(self, run: Sequence[Moment], formula: Formula) -> bool:
+        """Return whether an LTL formula holds on some fair extension of the run."""
+        return not self.always_satisfy(run, Not(formula))
 
     def _holds(
-        self, observer: Observer, states: list[State], edges: list[list[tuple[Step, int]]], claim: Formula
+        self, observer: Observer, states: list[State], edges: list[list[tuple[Step, int]]], formula: Formula
     ) -> bool:
-        """Whether a formula holds of all fair runs of a state graph."""
+        """Model-check the formula on the fair runs of an explicit graph."""
         labels = {step: number for number, step in enumerate(dict.fromkeys(step for out in edges for step, _ in out))}
         used, groups = [labels[step] for out in edges for step, _ in out], [observer.group(step) for step in labels]
         targets = [target for outgoing in edges for _, target in outgoing]
         graph = Graph.from_arrays(np.cumsum([0, *map(len, edges)]), targets, used, [0])
         atoms = {
             name: np.array([observer.holds(atom, state) for state in states], np.bool_)
-            for name, atom in atoms_of(claim).items()
+            for name, atom in atoms_of(formula).items()
         }
-        steps = {name: np.array([observer.is_named(one, name) for one in labels]) for name in steps_of(claim)}
-        return check(graph, claim, atoms, steps, Fairness.of(groups, observer.kinds), finds_vacuity=False).holds
+        steps = {name: np.array([observer.is_named(step, name) for step in labels]) for name in steps_of(formula)}
+        return check(graph, formula, atoms, steps, Fairness.of(groups, observer.kinds), finds_vacuity=False).holds
 
 
-def _always_ends(after: Sequence[Sequence[int]]) -> bool:
-    """Whether no run goes on for ever. after: for each state those that follow."""
-    entering = [0] * len(after)
-    for target in (one for targets in after for one in targets):
-        entering[target] += 1
-    left = [state for state, count in enumerate(entering) if not count]
-    for state in left:  # which grows meanwhile
-        for target in after[state]:
-            entering[target] -= 1
-            if not entering[target]:
-                left.append(target)
-    return len(left) == len(after)
+def _always_ends(successors: Sequence[Sequence[int]]) -> bool:
+    """Test a graph for cycles with Kahn's algorithm."""
+    in_degree = [0] * len(successors)
+    for target in (successor for targets in successors for successor in targets):
+        in_degree[target] += 1
+    sorted_states = [state for state, count in enumerate(in_degree) if not count]
+    for state in sorted_states:  # The list grows during the loop.
+        for target in successors[state]:
+            in_degree[target] -= 1
+            if not in_degree[target]:
+                sorted_states.append(target)
+    return len(sorted_states) == len(successors)
 
 
-def _goals(claim: Formula) -> Iterator[Formula]:
-    """What makes a formula true of every run in which it happens once, so that the rest of the run does not matter."""
-    match claim:
+def _goals(formula: Formula) -> Iterator[Formula]:
+    """Yield state formulas such that reaching any of them satisfies the formula."""
+    match formula:
         case Or(left, right):
             yield from (*_goals(left), *_goals(right))
         case Implies(_, right):
             yield from _goals(right)
-        case Eventually(of) if is_propositional(of) and not steps_of(of):
-            yield of
+        case Eventually(goal) if is_propositional(goal) and not steps_of(goal):
+            yield goal

@@ -1,9 +1,8 @@
-"""What would have come of a run without one of its events: the test that every sentence of explanation has to pass.
+"""The counterfactual test that every explanation must pass: without the alleged cause, the violation does not occur.
 
-"Because this message is lost" is a claim about runs: where it is not lost, the violation does not come. So the run is
-made once more by the reference interpreter, without what is blamed, with all other steps as far as they are enabled.
-A property of every state is then asked in each state of that run. Any other property depends on how the run goes on:
-there every continuation without further faults has to satisfy it. What cannot be shown is not said.
+The reference interpreter replays the trace without the blamed event, taking each other step if it is still enabled. An
+invariant must then hold in every state of the new run. Any other property must hold on every fault-free continuation.
+If the test is inconclusive, the explanation is dropped.
 """
 
 from __future__ import annotations
@@ -28,10 +27,12 @@ from conclave.runs.trace import Trace, TraceStep
 
 @dataclass(frozen=True)
 class Intervention:
-    """What is changed in a run.
+    """A modification of a trace.
 
-    without: numbers of steps that are not taken. first: by the number of a step, a message that is taken before it.
-    kept: by the number of a step, parts of the state that it leaves as they are. initial: another initial state.
+    without: the numbers of the steps to omit.
+    deliver_before: by step number, a message to deliver before that step.
+    frozen: by step number, the locations that the step must leave unchanged.
+    initial: a replacement for the initial state.
     """
 
     without: frozenset[int] = frozenset()
@@ -41,45 +42,46 @@ class Intervention:
 
 
 class Counterfactual:
-    """A run that refutes a property, and runs that differ from it by little."""
+    """Evaluates a property on variations of its counterexample."""
 
     def __init__(
         self,
         trace: Trace,
-        asked: Property | Formula,
+        prop: Property | Formula,
         model: Model | None = None,
-        known: dict[State, list[StepOutcome]] | None = None,
+        cache: dict[State, list[StepOutcome]] | None = None,
     ) -> None:
-        """asked: a formula has its predicates resolved. model: as that of the run, but one that keeps only the
-        distances between endless numbers, if the run is told with the numbers themselves. known: see ``Continuations``.
+        """Set up the analysis of one counterexample.
+
+        prop: the violated property, or a formula with resolved predicates.
+        model: the model with normalized counters, if the trace shows their actual values.
+        cache: see ``Continuations``.
         """
-        self.trace, self.asked, self.model = trace, asked, model or trace.model
+        self.trace, self.asked, self.model = trace, prop, model or trace.model
         self._interpreter = Interpreter(trace.model)
         self._rules = {rule.name: rule for rule in trace.model.rules}
-        known = {} if known is None else known
-        self._continuations = Continuations(self.model, known)
-        self._chances = Continuations(self.model, known)
-        """For questions that one good way on answers, which few states may tell where there are too many in all."""
+        cache = {} if cache is None else cache
+        self._continuations = Continuations(self.model, cache)
+        self._chances = Continuations(self.model, cache)
+        """A separate budget for existential queries, which may succeed early even if the state space is too large."""
 
     @property
     def is_about_every_state(self) -> bool:
-        """Whether the property is asked in each state, however the run goes on."""
         return isinstance(self.asked, Property) and self.asked.scope is Scope.ALWAYS
 
     def is_bad(self, state: State) -> bool:
-        """Whether a state violates a property of states."""
         assert isinstance(self.asked, Property)
         return not self._interpreter.evaluate(self.asked.function, state)
 
     def avoided_by(self, *interventions: Intervention) -> bool:
-        """Whether the violation comes after none of these; False also where that cannot be shown."""
+        """Return whether each of the interventions provably prevents the violation."""
         try:
-            return bool(interventions) and all(self._is_avoided(self.run(one)) for one in interventions)
+            return bool(interventions) and all(self._is_avoided(self.run(i)) for i in interventions)
         except ConclaveError:
             return False
 
     def can_end_well(self, number: int) -> bool:
-        """Whether the run can go on after so many steps in a way that satisfies the property."""
+        """Return whether the formula can still be satisfied after step ``number``."""
         state = self.trace.states[number]
         try:
             assert isinstance(self.asked, Formula)
@@ -88,7 +90,7 @@ class Counterfactual:
             return False
 
     def ends_without(self, step: Step) -> bool:
-        """Whether a formula of linear time holds of every fair run that has no such step from the loop on."""
+        """Return whether the LTL formula holds on every fair run that avoids ``step`` from the start of the loop on."""
         assert self.trace.loop_start is not None and isinstance(self.asked, Formula)
         try:
             return self._continuations.always_satisfy(self._begun(self.trace.loop_start), self.asked, never=step)
@@ -96,14 +98,14 @@ class Counterfactual:
             return False
 
     def may_hold(self, *interventions: Intervention) -> bool:
-        """Whether the run can go on after each of these so that the property holds; False where that is not shown."""
+        """Return whether, after each of the interventions, some continuation provably satisfies the property."""
         try:
-            return all(self._can_hold(self._distances(self.run(one))) for one in interventions)
+            return all(self._can_hold(self._distances(self.run(intervention))) for intervention in interventions)
         except ConclaveError:
             return False
 
     def settled_by(self) -> int | None:
-        """The number of the step before which the run could still go on well, and after which it no longer can."""
+        """Return the number of the step that makes the violation inevitable, if one is found."""
         try:
             for number in range(len(self.trace), 0, -1):
                 if self._can_hold(self._begun(number - 1)):
@@ -115,63 +117,60 @@ class Counterfactual:
     def _can_hold(self, run: list[Moment]) -> bool:
         if isinstance(self.asked, Property):
             return self._chances.can_end_well(run[-1].state, self.asked)
-        is_soon = self._chances.can_satisfy(run[-1].state, self.asked)
-        return is_soon or self._chances.can_be_satisfied(run, self.asked)
+        reaches_goal = self._chances.can_satisfy(run[-1].state, self.asked)
+        return reaches_goal or self._chances.can_be_satisfied(run, self.asked)
 
-    def _begun(self, steps: int) -> list[Moment]:
-        """The first steps of the run."""
-        return self._distances(self.run(Intervention(without=frozenset(range(steps + 1, len(self.trace) + 1)))))
+    def _begun(self, length: int) -> list[Moment]:
+        return self._distances(self.run(Intervention(without=frozenset(range(length + 1, len(self.trace) + 1)))))
 
     def _distances(self, run: list[Moment] | None) -> list[Moment]:
-        """A run with the distances between endless numbers; ``ReplayError`` if it ends in a fault of the model."""
+        """Normalize the counters of a run. Raises ``ReplayError`` if the run ended in a model error."""
         if run is None:
             raise ReplayError("the run ends in a fault of the model")
-        return [Moment(self._lowest(moment.state), moment.step, moment.number) for moment in run]
+        return [Moment(self._lowest(point.state), point.step, point.number) for point in run]
 
-    def is_shown_without(self, aside: frozenset[int]) -> bool:
-        """Whether the other steps alone are a run that refutes a property of states."""
+    def is_shown_without(self, omitted: frozenset[int]) -> bool:
+        """Return whether the remaining steps alone form a counterexample to the state property."""
         if not isinstance(self.asked, Property) or self.trace.loop_start is not None:
             return False
-        kept = [step.step for step in self.trace if step.number not in aside]
+        kept = [step.step for step in self.trace if step.number not in omitted]
         try:
             return not holds_at_end(self.asked, replay(self.trace.model, self.trace.initial, kept))
         except ConclaveError:
             return False
 
-    def run(self, change: Intervention) -> list[Moment] | None:
-        """The run after an intervention; None if it ends in a fault of the model."""
-        state = self.trace.initial if change.initial is None else change.initial
-        moments = [Moment(state)]
+    def run(self, intervention: Intervention) -> list[Moment] | None:
+        """Replay the trace under an intervention. Return None on a model error."""
+        state = self.trace.initial if intervention.initial is None else intervention.initial
+        points = [Moment(state)]
         for step in self.trace:
             keep_going()
-            if step.number in change.first:
-                taken = self._delivery(state, change.first[step.number])
+            if step.number in intervention.first:
+                taken = self._delivery(state, intervention.first[step.number])
                 if taken is not None:
                     if taken.state is None:
                         return None
                     state = self._told(taken.state)
-                    moments.append(Moment(state, taken.step))
-            if step.number in change.without:
+                    points.append(Moment(state, taken.step))
+            if step.number in intervention.without:
                 continue
             outcome = self._interpreter.perform(state, step.step) or self._similar(state, step)
             if outcome is None:
                 continue
             if outcome.state is None:
                 return None
-            held = {cell: value_at(state, cell) for cell in change.kept.get(step.number, ())}
-            state = self._told(with_values(outcome.state, held))
-            moments.append(Moment(state, outcome.step, step.number))
-        return moments
+            frozen_values = {cell: value_at(state, cell) for cell in intervention.kept.get(step.number, ())}
+            state = self._told(with_values(outcome.state, frozen_values))
+            points.append(Moment(state, outcome.step, step.number))
+        return points
 
     def _told(self, state: State) -> State:
-        """A state as runs tell it."""
         if self.model is self.trace.model:
             return state
         self.model.load(state)
         return forgotten(self.model)
 
     def _delivery(self, state: State, message: Message) -> StepOutcome | None:
-        """The step by which a message arrives."""
         rules = [rule for rule in self._rules.values() if rule.network == message.network]
         ends = (message.target, message.source, message.content)
         for step in self._interpreter.steps(state, [rule for rule in rules if rule.action is Action.METHOD]):
@@ -180,20 +179,20 @@ class Counterfactual:
         return None
 
     def _similar(self, state: State, step: TraceStep) -> StepOutcome | None:
-        """The same step on another message of its link, where that of the run is not there."""
+        """Take a receive step with another message on the same link, because the original message is missing."""
         if step.received is None:
             return None
-        wanted = step.step.arguments[:2], step.step.arguments[3:]
-        for other in self._interpreter.steps(state, [step.rule]):
-            if (other.arguments[:2], other.arguments[3:]) == wanted:
-                return self._interpreter.perform(state, other)
+        key = step.step.arguments[:2], step.step.arguments[3:]
+        for candidate in self._interpreter.steps(state, [step.rule]):
+            if (candidate.arguments[:2], candidate.arguments[3:]) == key:
+                return self._interpreter.perform(state, candidate)
         return None
 
     def _is_avoided(self, run: list[Moment] | None) -> bool:
         if run is None:
             return False
         if isinstance(self.asked, Property) and self.asked.scope is Scope.ALWAYS:
-            return all(self._interpreter.evaluate(self.asked.function, moment.state) for moment in run)
+            return all(self._interpreter.evaluate(self.asked.function, point.state) for point in run)
         run = self._distances(run)
         if isinstance(self.asked, Property):
             return self._continuations.always_ends_well(run[-1].state, self.asked)

@@ -1,4 +1,4 @@
-"""Runs that refute a formula of linear time by what has happened already, whatever comes beyond the horizon."""
+"""Bad prefixes: finite runs that violate an LTL formula however they continue, even beyond the horizon."""
 
 from __future__ import annotations
 
@@ -17,58 +17,54 @@ from conclave.runs.replay import ReplayError, replay
 from conclave.runs.trace import Trace
 
 MOST_TRIED = 40
-"""In longer runs, steps are not left out one by one."""
+"""Longer prefixes are not shrunk by deleting steps."""
 
 
-def refuting_beginning(trace: Trace, claim: Formula) -> Trace:
-    """The shortest beginning of a run that refutes a formula, as the interpreter sees it; ``ReplayError`` for none."""
-    run, goal = _observed(trace, claim), up_to_horizon(claim)
+def refuting_beginning(trace: Trace, formula: Formula) -> Trace:
+    """Find the shortest bad prefix of a trace by binary search, or raise ``ReplayError`` if there is none."""
+    run, goal = _observed(trace, formula), up_to_horizon(formula)
     lengths = range(len(trace) + 1)
     length = bisect_left(lengths, True, key=lambda length: not evaluate(_left_after(run, length), goal)[0])
     if length == len(lengths):
-        raise ReplayError(f"the run that is to refute {claim} does not")
+        raise ReplayError(f"the run that is to refute {formula} does not")
     return replace(trace, steps=trace.steps[:length], loop_start=None)
 
 
-def as_short_as_it_refutes(trace: Trace, claim: Formula) -> Trace:
-    """An infinite run up to where it refutes a formula, whatever happens next, without steps that this does not need.
-
-    The run as it is if there is no such place.
-    """
+def as_short_as_it_refutes(trace: Trace, formula: Formula) -> Trace:
+    """Cut a lasso to a bad prefix and greedily delete unneeded steps. Return it unchanged if it has no bad prefix."""
     try:
-        found = refuting_beginning(trace, claim)
+        prefix = refuting_beginning(trace, formula)
     except ReplayError:
         return trace
-    number = len(found) if len(found) <= MOST_TRIED else 0
+    number = len(prefix) if len(prefix) <= MOST_TRIED else 0
     while number:
-        rest = [step.step for step in found if step.number != number]
+        rest = [step.step for step in prefix if step.number != number]
         with suppress(ConclaveError):
-            found = refuting_beginning(replay(found.model, found.initial, rest), claim)
-        number = min(number - 1, len(found))
-    return found
+            prefix = refuting_beginning(replay(prefix.model, prefix.initial, rest), formula)
+        number = min(number - 1, len(prefix))
+    return prefix
 
 
-def why_cut_short(trace: Trace, claim: Formula, telling: Telling) -> str:
-    """What is wrong with such a run."""
-    run = _left_after(_observed(trace, claim), len(trace))
-    return f"{telling.otherwise or failure(run, claim)}, whatever happens next"
+def why_cut_short(trace: Trace, formula: Formula, wording: Telling) -> str:
+    run = _left_after(_observed(trace, formula), len(trace))
+    return f"{wording.otherwise or failure(run, formula)}, whatever happens next"
 
 
-def _observed(trace: Trace, claim: Formula) -> list[Moment]:
-    """What a formula sees of the states of a run, and of the steps out of them."""
-    observer, nothing = Observer(trace.model), frozenset[int]()
-    moments = []
+def _observed(trace: Trace, formula: Formula) -> list[Moment]:
+    """Evaluate the formula's state and step atoms at each position of the trace."""
+    observer, no_groups = Observer(trace.model), frozenset[int]()
+    positions = []
     for state, step in zip(trace.states, (*trace, None), strict=True):
-        atoms = frozenset(name for name, atom in atoms_of(claim).items() if observer.holds(atom, state))
-        names = steps_of(claim) if step is not None else ()
+        atoms = frozenset(name for name, atom in atoms_of(formula).items() if observer.holds(atom, state))
+        names = steps_of(formula) if step is not None else ()
         taken = frozenset(name for name in names if step is not None and observer.is_named(step.step, name))
-        moments.append(Moment(state, atoms, taken, nothing, nothing))
-    return moments
+        positions.append(Moment(state, atoms, taken, no_groups, no_groups))
+    return positions
 
 
-def _left_after(moments: list[Moment], length: int) -> ObservedRun:
-    """The run that leaves the model after so many steps."""
-    nothing = frozenset[int]()
-    last = replace(moments[length], steps=frozenset({WAY_OUT.name}))
-    outside = Moment(OUTSIDE, frozenset({OUTSIDE.name}), frozenset(), nothing, nothing)
-    return ObservedRun((*moments[:length], last, outside), length + 1, OUTSIDE)
+def _left_after(positions: list[Moment], length: int) -> ObservedRun:
+    """Return the run that crosses the horizon after ``length`` steps."""
+    no_groups = frozenset[int]()
+    last = replace(positions[length], steps=frozenset({WAY_OUT.name}))
+    outside = Moment(OUTSIDE, frozenset({OUTSIDE.name}), frozenset(), no_groups, no_groups)
+    return ObservedRun((*positions[:length], last, outside), length + 1, OUTSIDE)

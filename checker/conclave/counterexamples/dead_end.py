@@ -1,4 +1,4 @@
-"""Counterexamples of branching time: a run to a state from which something cannot be reached any more."""
+"""Confirms and explains CTL counterexamples: runs to a state from which a goal is unreachable."""
 
 from __future__ import annotations
 
@@ -13,64 +13,62 @@ from conclave.runs.replay import ReplayError
 from conclave.runs.trace import Trace
 
 LOOKED_AT = 150
-"""So many states are searched by the interpreter before the explorer is believed."""
+"""Number of states that the interpreter searches before it trusts the engine's result."""
 
 
-def confirm_dead_end(trace: Trace, claim: Formula) -> None:
-    """Search for what is said to be out of reach; raises ``ReplayError`` where the interpreter finds it.
+def confirm_dead_end(trace: Trace, formula: Formula) -> None:
+    """Search for the supposedly unreachable goal, and raise ``ReplayError`` if it is found.
 
-    Confirmed are claims of the form "always p", "always, p can be reached" and "where q holds, p can be reached", by up
-    to ``LOOKED_AT`` states.
+    This covers ``AG p``, ``AG EF p`` and ``AG (q -> EF p)``, up to ``MAX_CONFIRMED_STATES`` states.
     """
     observer = Observer(trace.model)
     last = trace.states[-1]
-    match claim:
-        case Branching(path="A", operator="G", parts_=(Implies(where, _),)) if is_propositional(where):
-            if not is_true(observer, where, last):
-                raise ReplayError(f"the run that is to refute {claim} ends in a state where {where} does not hold")
-    goal = goal_of(claim)
+    match formula:
+        case Branching(path="A", operator="G", parts_=(Implies(premise, _),)) if is_propositional(premise):
+            if not is_true(observer, premise, last):
+                raise ReplayError(f"the run that is to refute {formula} ends in a state where {premise} does not hold")
+    goal = goal_of(formula)
     if goal is None:
-        match claim:
-            case Branching(path="A", operator="G", parts_=(of,)) if is_propositional(of) and is_true(
-                observer, of, last
+        match formula:
+            case Branching(path="A", operator="G", parts_=(invariant,)) if is_propositional(invariant) and is_true(
+                observer, invariant, last
             ):
-                raise ReplayError(f"the run that is to refute {claim} ends in a state where {of} holds")
+                raise ReplayError(f"the run that is to refute {formula} ends in a state where {invariant} holds")
         return
     seen = {last}
-    waiting = [last]
-    while waiting and len(seen) < LOOKED_AT:
-        state = waiting.pop()
+    stack = [last]
+    while stack and len(seen) < LOOKED_AT:
+        state = stack.pop()
         if is_true(observer, goal, state):
             raise ReplayError(f"{goal} is said to be out of reach, but the interpreter reaches it")
         for outcome in observer.interpreter.outcomes(state):
             if outcome.state is not None and outcome.state not in seen:
                 seen.add(outcome.state)
-                waiting.append(outcome.state)
+                stack.append(outcome.state)
 
 
-def why_dead_end(trace: Trace, claim: Formula, telling: Telling) -> str:
-    """Why a formula of branching time fails, in words."""
-    goal = goal_of(claim)
-    where = f"after step {len(trace)}" if len(trace) else "from the start"
-    told = ""
-    if telling.told_by is not None:
-        real = with_real_numbers(trace)
-        real.model.load(real.states[-1])
-        told = f": {telling.told_by(real.model)}"
+def why_dead_end(trace: Trace, formula: Formula, wording: Telling) -> str:
+    goal = goal_of(formula)
+    when = f"after step {len(trace)}" if len(trace) else "from the start"
+    details = ""
+    if wording.told_by is not None:
+        denormalized = with_real_numbers(trace)
+        denormalized.model.load(denormalized.states[-1])
+        details = f": {wording.told_by(denormalized.model)}"
     if goal is not None:
-        wrong = telling.otherwise or f"there is no way left to a state where {affirmed(goal)}"
-        if not len(trace):  # it has never been otherwise
-            wrong = wrong.replace("no longer", "not")
-        return f"{where} {wrong}{told}"
-    match claim:
-        case Branching(path="A", operator="G", parts_=(of,)):
-            return f"{where} {denied(of)}{told}"
-    return f"'{claim}' fails in the initial state of this run{told}"
+        problem = wording.otherwise or f"there is no way left to a state where {affirmed(goal)}"
+        if not len(trace):  # The goal was never reachable.
+            problem = problem.replace("no longer", "not")
+        return f"{when} {problem}{details}"
+    match formula:
+        case Branching(path="A", operator="G", parts_=(invariant,)):
+            return f"{when} {denied(invariant)}{details}"
+    return f"'{formula}' fails in the initial state of this run{details}"
 
 
-def goal_of(claim: Formula) -> Formula | None:
-    """What must stay within reach, always or in some states, if the claim is of that form."""
-    match claim:
+def goal_of(formula: Formula) -> Formula | None:
+    """Return ``p`` if the formula is ``AG EF p`` or ``AG (q -> EF p)`` with a propositional ``p``."""
+    match formula:
         case Branching(
             path="A",
             operator="G",
@@ -83,19 +81,19 @@ def goal_of(claim: Formula) -> Formula | None:
     return None
 
 
-def is_true(observer: Observer, claim: Formula, state: State) -> bool:
-    """Whether a formula about one moment holds in a state."""
-    match claim:
+def is_true(observer: Observer, formula: Formula, state: State) -> bool:
+    """Evaluate a propositional formula in a state."""
+    match formula:
         case Constant(value):
             return value
         case Atom():
-            return observer.holds(claim, state)
-        case Not(of):
-            return not is_true(observer, of, state)
+            return observer.holds(formula, state)
+        case Not(operand):
+            return not is_true(observer, operand, state)
         case Both(left, right):
             return is_true(observer, left, state) and is_true(observer, right, state)
         case Or(left, right):
             return is_true(observer, left, state) or is_true(observer, right, state)
         case Implies(left, right):
             return not is_true(observer, left, state) or is_true(observer, right, state)
-    raise AssertionError(claim)
+    raise AssertionError(formula)

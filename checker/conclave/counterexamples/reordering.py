@@ -1,9 +1,8 @@
-"""Shorter stories: the same steps in an order in which each node's actions stand together.
+"""Reorders a counterexample to minimize context switches between nodes.
 
-A search finds a run in which the steps of nodes that have nothing to do with each other alternate at random. Here its
-steps are put into another order, with as few changes of the node that acts as possible. Each node keeps the order of
-its own steps. Nothing is assumed about which steps are independent: every order that is considered is executed by the
-reference interpreter, and counts only if it ends in the very same state. What comes out is replayed like any other run.
+A search interleaves independent steps arbitrarily. A beam search looks for an interleaving with fewer switches that
+keeps each node's own order. It needs no independence relation: the reference interpreter executes each candidate, which
+must reach the same final state. The result is replayed like any other trace.
 """
 
 from __future__ import annotations
@@ -22,58 +21,54 @@ from conclave.runs.trace import Trace, TraceStep
 REORDERED = "Independent steps are reordered to group the steps of each node. The final state is the same."
 
 _MOST_EXECUTED = 2500
-"""About so many steps are executed at most; long runs of many nodes are not searched for the very best order."""
+"""Approximate number of steps to execute. It sets the beam width, so long traces may not get the best order."""
 
 
 def retell(trace: Trace, refutes: Callable[[Trace], bool]) -> Trace:
-    """The run in the order that is easiest to follow; the run as it is where there is none better.
+    """Return the trace with fewer context switches, marked by a ``remark``, or unchanged if no better order is found.
 
-    ``refutes`` says whether a run still shows what this one shows: it is asked about the reordered run before that is
-    told. A finite run in another order may show it sooner, and then ends there. The steps before the loop of a lasso
-    and those in it are reordered apart; a run that ends in a fault of the model keeps its last step. A run that was
-    reordered says so in its ``remark``.
+    ``refutes`` tests whether a trace is still a counterexample. A finite trace is cut if the new order violates the
+    property sooner. The prefix and loop of a lasso are reordered separately, and a step with a model error stays last.
     """
-    cut = len(trace) if trace.loop_start is None else trace.loop_start
-    parts = [trace.steps[:cut], trace.steps[cut:]]
+    loop_start = len(trace) if trace.loop_start is None else trace.loop_start
+    parts = [trace.steps[:loop_start], trace.steps[loop_start:]]
     if trace.fault is not None:
         parts = [trace.steps[:-1], trace.steps[-1:]]
-    found = [_reordered(trace.model, part) for part in parts]
-    steps = [step for part in found for step in part]
+    reordered_parts = [_reordered(trace.model, part) for part in parts]
+    steps = [step for part in reordered_parts for step in part]
     if switches(actors_of(trace.steps)) <= _switches_of(trace, steps):
         return trace
-    retold = replay(trace.model, trace.initial, steps, trace.loop_start)
-    if retold.states[-1] != trace.states[-1] or not refutes(retold):
+    reordered = replay(trace.model, trace.initial, steps, trace.loop_start)
+    if reordered.states[-1] != trace.states[-1] or not refutes(reordered):
         return trace
-    return replace(_cut(retold, refutes), remark=REORDERED)
+    return replace(_cut(reordered, refutes), remark=REORDERED)
 
 
 def _cut(trace: Trace, refutes: Callable[[Trace], bool]) -> Trace:
-    """A finite run up to the first step after which it shows what it is to show."""
     if trace.loop_start is not None or trace.fault is not None:
         return trace
-    beginnings = (replace(trace, steps=trace.steps[:length]) for length in range(len(trace)))
-    return next((beginning for beginning in beginnings if refutes(beginning)), trace)
+    prefixes = (replace(trace, steps=trace.steps[:length]) for length in range(len(trace)))
+    return next((prefix for prefix in prefixes if refutes(prefix)), trace)
 
 
 def actors_of(steps: Sequence[TraceStep]) -> list[Plain]:
-    """Who takes each step; None for the environment and for links."""
+    """Return the actor of each step, which is None for the environment and for links."""
     return [step.actor for step in steps]
 
 
 def switches(actors: Sequence[Plain]) -> int:
-    """How often the node that acts changes."""
-    return sum(one != other for one, other in pairwise(actors))
+    return sum(a != b for a, b in pairwise(actors))
 
 
 def _switches_of(trace: Trace, steps: Sequence[Step]) -> int:
-    """The changes of the acting node in another order of the steps of a trace."""
-    acting = {step.step: step.actor for step in trace}
-    return switches([acting[step] for step in steps])
+    """Count the context switches in a permutation of the trace's steps."""
+    actor_of = {step.step: step.actor for step in trace}
+    return switches([actor_of[step] for step in steps])
 
 
 @dataclass(frozen=True)
 class _Beginning:
-    """The first steps of an order: how many of each node's, which state they lead to, in which order."""
+    """A partial schedule: steps done per actor, resulting state, last actor, number of switches, and step indices."""
 
     done: tuple[int, ...]
     state: State
@@ -83,57 +78,57 @@ class _Beginning:
 
 
 def _reordered(model: Model, steps: Sequence[TraceStep]) -> list[Step]:
-    """The steps in the best order found that leads to the same state; as they are where none is found."""
-    own = [step.step for step in steps]
+    """Return the best order found that reaches the same state, or else the original order."""
+    original = [step.step for step in steps]
     if len(steps) < 3 or steps[-1].state is None:
-        return own
-    lanes = list(dict.fromkeys(actors_of(steps)))
-    turns = [[k for k, step in enumerate(steps) if step.actor == lane] for lane in lanes]
-    layer = [_Beginning((0,) * len(lanes), steps[0].before, -1, -1, ())]
-    kept = max(_MOST_EXECUTED // (len(steps) * len(lanes)), 10)
+        return original
+    actors = list(dict.fromkeys(actors_of(steps)))
+    queues = [[k for k, step in enumerate(steps) if step.actor == actor] for actor in actors]
+    beam = [_Beginning((0,) * len(actors), steps[0].before, -1, -1, ())]
+    beam_width = max(_MOST_EXECUTED // (len(steps) * len(actors)), 10)
     interpreter = Interpreter(model)
-    known: dict[tuple[State, Step], State | None] = {}
+    successors: dict[tuple[State, Step], State | None] = {}
     for _ in steps:
-        grown: dict[tuple[tuple[int, ...], State, int], _Beginning] = {}
-        for beginning in layer:
-            for lane, turn in enumerate(turns):
-                if beginning.done[lane] == len(turn):
+        candidates: dict[tuple[tuple[int, ...], State, int], _Beginning] = {}
+        for schedule in beam:
+            for actor, queue in enumerate(queues):
+                if schedule.done[actor] == len(queue):
                     continue
-                k = turn[beginning.done[lane]]
-                key = (beginning.state, own[k])
-                if key not in known:
+                k = queue[schedule.done[actor]]
+                key = (schedule.state, original[k])
+                if key not in successors:
                     outcome = interpreter.perform(*key)
-                    known[key] = None if outcome is None else outcome.state
-                after = known[key]
-                if after is not None:
-                    _keep(grown, _longer(beginning, lane, k, after))
-        remaining = [len(turn) for turn in turns]
-        layer = sorted(grown.values(), key=lambda b: (_least(b, remaining), b.order))[:kept]
-    ends = [beginning for beginning in layer if beginning.state == steps[-1].state]
-    if not ends:
-        return own
-    best = min(ends, key=lambda b: (b.cost, b.order))
-    return [own[k] for k in best.order]
+                    successors[key] = None if outcome is None else outcome.state
+                successor = successors[key]
+                if successor is not None:
+                    _keep(candidates, _longer(schedule, actor, k, successor))
+        totals = [len(queue) for queue in queues]
+        beam = sorted(candidates.values(), key=lambda b: (_least(b, totals), b.order))[:beam_width]
+    complete = [schedule for schedule in beam if schedule.state == steps[-1].state]
+    if not complete:
+        return original
+    best = min(complete, key=lambda b: (b.cost, b.order))
+    return [original[k] for k in best.order]
 
 
-def _longer(beginning: _Beginning, lane: int, k: int, after: State) -> _Beginning:
-    done = tuple(count + (at == lane) for at, count in enumerate(beginning.done))
-    cost = beginning.cost + (lane != beginning.last)
-    return _Beginning(done, after, lane, cost, (*beginning.order, k))
+def _longer(schedule: _Beginning, actor: int, k: int, state: State) -> _Beginning:
+    done = tuple(count + (i == actor) for i, count in enumerate(schedule.done))
+    cost = schedule.cost + (actor != schedule.last)
+    return _Beginning(done, state, actor, cost, (*schedule.order, k))
 
 
-def _keep(grown: dict[tuple[tuple[int, ...], State, int], _Beginning], made: _Beginning) -> None:
-    """Of two beginnings that can go on alike, keep the better one; of equal ones, that which is nearer to the run."""
-    key = (made.done, made.state, made.last)
-    other = grown.get(key)
-    if other is None or (made.cost, made.order) < (other.cost, other.order):
-        grown[key] = made
+def _keep(candidates: dict[tuple[tuple[int, ...], State, int], _Beginning], schedule: _Beginning) -> None:
+    """Among schedules with the same continuations, keep the cheapest. Ties go to the one closest to the original."""
+    key = (schedule.done, schedule.state, schedule.last)
+    incumbent = candidates.get(key)
+    if incumbent is None or (schedule.cost, schedule.order) < (incumbent.cost, incumbent.order):
+        candidates[key] = schedule
 
 
-def _least(beginning: _Beginning, whole: Sequence[int]) -> int:
-    """The least cost that the whole order can still have: each other node with steps left needs a change."""
-    waiting = sum(
-        done < all_steps and lane != beginning.last
-        for lane, (done, all_steps) in enumerate(zip(beginning.done, whole, strict=True))
+def _least(schedule: _Beginning, totals: Sequence[int]) -> int:
+    """Return a lower bound on the final cost: each other actor with steps left needs a switch."""
+    unfinished = sum(
+        done < total and actor != schedule.last
+        for actor, (done, total) in enumerate(zip(schedule.done, totals, strict=True))
     )
-    return beginning.cost + waiting
+    return schedule.cost + unfinished

@@ -1,4 +1,4 @@
-"""Among the shortest runs to a state that is wanted, one that is easy to tell: few faults, few changes of the actor."""
+"""Finds, among the shortest paths to a goal, one with the fewest faults and then the fewest context switches."""
 
 from __future__ import annotations
 
@@ -12,61 +12,57 @@ from conclave.liveness.graph import GraphArrays
 from conclave.liveness.lasso import Path
 
 _MOST_KEPT = 20_000
-"""So many ways of equal length are told apart; of more, those with the fewest changes so far are kept."""
+"""Number of partial paths kept per level, preferring those with the fewest switches."""
 
 _NOT = np.iinfo(np.int32).max
-"""The cost of what leads nowhere."""
 
 
 _CHANGE = 1 << 20
-"""The cost of a change of the actor: more than all that faults cost by being late."""
+"""The cost of a context switch, which outweighs any total penalty for late faults."""
 
 _Key = tuple[int, int | None]
-"""A state and who acted last; by these, the changes so far and how one came there are kept."""
+"""A state and the last actor: the key of the dynamic program."""
 
 
 def clearest_way(
-    graph: GraphArrays, wanted: NDArray[np.bool_], fault: NDArray[np.bool_], actor: NDArray[np.int64]
+    graph: GraphArrays, is_goal: NDArray[np.bool_], is_fault: NDArray[np.bool_], actor: NDArray[np.int64]
 ) -> Path | None:
-    """A shortest run to a wanted state; of those, one with the fewest faults, and then the fewest changes of the actor.
+    """Return a path to a goal that minimizes length, faults and context switches in this order, or None.
 
-    Where that leaves a choice, faults come early: what follows from them is then easier to see.
-
-    wanted: for each state. fault: for each label, whether the environment takes the step. actor: for each label, who
-    takes it, as any number. None where no wanted state can be reached. In very large graphs with very many such runs,
-    the changes of the actor are few but need not be the fewest; length and faults always are.
+    Ties go to early faults, whose effects are easier to follow. In very large graphs the switches may not be minimal.
+    ``is_goal`` is indexed by state; ``is_fault`` and ``actor`` (any id of the acting party) by label.
     """
-    levels = _levels(graph, wanted)
+    levels = _levels(graph, is_goal)
     if levels is None:
         return None
     depth = np.full(graph.offsets.size - 1, -1, np.int32)
     for number, level in enumerate(levels):
         depth[level] = number
-    cost = _fewest_faults(graph, levels, depth, wanted, fault)
-    return _fewest_switches(graph, levels, depth, cost, fault, actor)
+    cost = _fewest_faults(graph, levels, depth, is_goal, is_fault)
+    return _fewest_switches(graph, levels, depth, cost, is_fault, actor)
 
 
 def _edges(graph: GraphArrays, states: NDArray[Any]) -> tuple[NDArray[np.int64], NDArray[np.int64]]:
-    """The transitions out of some states: for each its source and its number."""
+    """Return the source and index of each edge that leaves the given states."""
     counts = graph.offsets[states + 1] - graph.offsets[states]
     sources = np.repeat(states, counts)
-    within = np.arange(int(counts.sum()), dtype=np.int64) - np.repeat(np.cumsum(counts) - counts, counts)
-    return sources, np.repeat(graph.offsets[states], counts) + within
+    ranks = np.arange(int(counts.sum()), dtype=np.int64) - np.repeat(np.cumsum(counts) - counts, counts)
+    return sources, np.repeat(graph.offsets[states], counts) + ranks
 
 
-def _levels(graph: GraphArrays, wanted: NDArray[np.bool_]) -> list[NDArray[np.int64]] | None:
-    """The states by their distance from the initial ones, up to the first distance at which one is wanted."""
+def _levels(graph: GraphArrays, is_goal: NDArray[np.bool_]) -> list[NDArray[np.int64]] | None:
+    """Return the BFS levels up to the first one that contains a goal."""
     seen = np.zeros(graph.offsets.size - 1, np.bool_)
     level = np.unique(np.asarray(graph.initial, np.int64))
     levels = []
     while level.size:
         seen[level] = True
         levels.append(level)
-        if wanted[level].any():
+        if is_goal[level].any():
             return levels
         _, edges = _edges(graph, level)
-        after = np.unique(graph.targets[edges].astype(np.int64))
-        level = after[~seen[after]]
+        successors = np.unique(graph.targets[edges].astype(np.int64))
+        level = successors[~seen[successors]]
     return None
 
 
@@ -74,19 +70,19 @@ def _fewest_faults(
     graph: GraphArrays,
     levels: list[NDArray[np.int64]],
     depth: NDArray[np.int32],
-    wanted: NDArray[np.bool_],
-    fault: NDArray[np.bool_],
+    is_goal: NDArray[np.bool_],
+    is_fault: NDArray[np.bool_],
 ) -> NDArray[np.int32]:
-    """For each state the fewest faults on a shortest run from it to a wanted one; a great number if there is none."""
+    """Return, for each state, the fewest faults on a shortest path to a goal, or ``_INFINITY``."""
     cost = np.full(graph.offsets.size - 1, _NOT, np.int32)
     last = levels[-1]
-    cost[last[wanted[last]]] = 0
+    cost[last[is_goal[last]]] = 0
     for number in range(len(levels) - 2, -1, -1):
         sources, edges = _edges(graph, levels[number])
         targets = graph.targets[edges].astype(np.int64)
-        leads = (depth[targets] == number + 1) & (cost[targets] < _NOT)
-        sources, edges, targets = sources[leads], edges[leads], targets[leads]
-        np.minimum.at(cost, sources, cost[targets] + fault[graph.labels[edges]].astype(np.int32))
+        is_on_path = (depth[targets] == number + 1) & (cost[targets] < _NOT)
+        sources, edges, targets = sources[is_on_path], edges[is_on_path], targets[is_on_path]
+        np.minimum.at(cost, sources, cost[targets] + is_fault[graph.labels[edges]].astype(np.int32))
     return cost
 
 
@@ -95,50 +91,50 @@ def _fewest_switches(
     levels: list[NDArray[np.int64]],
     depth: NDArray[np.int32],
     cost: NDArray[np.int32],
-    fault: NDArray[np.bool_],
+    is_fault: NDArray[np.bool_],
     actor: NDArray[np.int64],
 ) -> Path:
-    """Of the runs with the fewest faults, one with the fewest changes of the actor; of these the first by its labels.
+    """Among the paths with the fewest faults, return one with the fewest switches.
 
-    Numbers of states have no part in that: they depend on the number of threads.
+    Ties are broken by labels, because state numbers depend on the number of threads.
     """
     starts = levels[0]
-    least = int(cost[starts].min())
-    layer: dict[_Key, int] = {(int(s), None): -_CHANGE for s in starts if cost[s] == least}
-    place_of = {key: number for number, key in enumerate(layer)}  # among the runs so far, by their labels
-    came: list[dict[_Key, tuple[_Key, int]]] = []
+    min_faults = int(cost[starts].min())
+    layer: dict[_Key, int] = {(int(s), None): -_CHANGE for s in starts if cost[s] == min_faults}
+    rank = {key: number for number, key in enumerate(layer)}  # Lexicographic order of the paths by labels.
+    parents_by_level: list[dict[_Key, tuple[_Key, int]]] = []
     for number, _ in enumerate(levels[1:]):
-        grown: dict[_Key, tuple[int, int, int]] = {}
-        ways: dict[_Key, tuple[_Key, int]] = {}
-        for (state, last), changes in layer.items():
-            for label, target in _kept(graph, depth, cost, fault, state):
-                who = int(actor[label])
-                total = changes + _CHANGE * (who != last) + number * bool(fault[label])
-                key: _Key = (target, who)
-                found = (total, place_of[state, last], label)
-                if key not in grown or found < grown[key]:
-                    grown[key] = found
-                    ways[key] = ((state, last), label)
-        best = sorted(grown, key=lambda one: grown[one])[:_MOST_KEPT]
-        layer = {one: grown[one][0] for one in best}
-        place_of = {one: k for k, one in enumerate(sorted(best, key=lambda one: grown[one][1:]))}
-        came.append(ways)
-    place = min(layer, key=lambda one: (layer[one], place_of[one]))
+        scores: dict[_Key, tuple[int, int, int]] = {}
+        parents: dict[_Key, tuple[_Key, int]] = {}
+        for (state, last), penalty in layer.items():
+            for label, target in _kept(graph, depth, cost, is_fault, state):
+                current = int(actor[label])
+                total = penalty + _CHANGE * (current != last) + number * bool(is_fault[label])
+                key: _Key = (target, current)
+                score = (total, rank[state, last], label)
+                if key not in scores or score < scores[key]:
+                    scores[key] = score
+                    parents[key] = ((state, last), label)
+        best = sorted(scores, key=lambda candidate: scores[candidate])[:_MOST_KEPT]
+        layer = {candidate: scores[candidate][0] for candidate in best}
+        rank = {candidate: k for k, candidate in enumerate(sorted(best, key=lambda candidate: scores[candidate][1:]))}
+        parents_by_level.append(parents)
+    cursor = min(layer, key=lambda candidate: (layer[candidate], rank[candidate]))
     steps = []
-    for ways in reversed(came):
-        before, label = ways[place]
-        steps.append((label, place[0]))
-        place = before
-    return Path(place[0], tuple(reversed(steps)))
+    for parents in reversed(parents_by_level):
+        parent, label = parents[cursor]
+        steps.append((label, cursor[0]))
+        cursor = parent
+    return Path(cursor[0], tuple(reversed(steps)))
 
 
 def _kept(
-    graph: GraphArrays, depth: NDArray[np.int32], cost: NDArray[np.int32], fault: NDArray[np.bool_], state: int
+    graph: GraphArrays, depth: NDArray[np.int32], cost: NDArray[np.int32], is_fault: NDArray[np.bool_], state: int
 ) -> Iterator[tuple[int, int]]:
-    """Label and target of the steps that go on with the fewest faults."""
+    """Yield the label and target of each edge that continues a shortest path with the fewest faults."""
     for edge in range(int(graph.offsets[state]), int(graph.offsets[state + 1])):
         label, target = int(graph.labels[edge]), int(graph.targets[edge])
         if depth[target] != depth[state] + 1 or cost[target] == _NOT:
             continue
-        if cost[target] + int(fault[label]) == cost[state]:
+        if cost[target] + int(is_fault[label]) == cost[state]:
             yield label, target

@@ -1,4 +1,4 @@
-"""Why a run ends badly, in one sentence: who did what, what made that possible, and what was not known yet."""
+"""Explains a violation in one sentence: the decisive steps, their causes, and what a node did not yet know."""
 
 from __future__ import annotations
 
@@ -20,39 +20,39 @@ from conclave.runs.trace import Trace, TraceStep
 from conclave.runs.words import listed, printable
 
 MOST_STEPS = 120
-"""In longer runs, steps are not looked at one by one: each is taken anew for all that was changed before it."""
+"""Longer traces get no causal analysis, which re-executes each step once for every earlier write."""
 _MOST_EVENTS = 3
 _MOST_REASONS = 2
 
 
 def explained(
     trace: Trace,
-    asked: Property | Formula,
+    prop: Property | Formula,
     model: Model | None = None,
-    known: dict[State, list[StepOutcome]] | None = None,
+    cache: dict[State, list[StepOutcome]] | None = None,
 ) -> tuple[str, Trace]:
-    """Why a run refutes a property, and the run with the steps marked that have no part in it.
+    """Return an explanation, and the trace with its irrelevant steps marked. For the arguments, see ``Counterfactual``.
 
-    asked, model, known: see ``Counterfactual``. Nothing is said that a replay does not show; the sentence may be empty.
+    Only causes that a replay confirms are mentioned, so the explanation may be empty.
     """
     if trace.fault is not None:
         return "", trace
-    otherwise = Counterfactual(trace, asked, model, known)
+    counterfactual = Counterfactual(trace, prop, model, cache)
     causes = Causes(trace) if len(trace) <= MOST_STEPS else None
-    ends = causes.of_end(otherwise.is_bad) if causes is not None and isinstance(asked, Property) else {}
-    if causes is None or not ends:
-        return _sentence(Blame(Plights(trace), otherwise).found()[:_MOST_REASONS]), trace
-    aside = frozenset(step.number for step in trace) - causes.before(ends)
-    if aside and otherwise.is_shown_without(aside):
-        trace = replace(trace, aside=aside)
-    if not otherwise.is_about_every_state:
-        return _sentence(Blame(Plights(trace), otherwise).found()[:_MOST_REASONS]), trace
-    return _Story(trace, causes, otherwise).told(ends), trace
+    critical = causes.of_end(counterfactual.is_bad) if causes is not None and isinstance(prop, Property) else {}
+    if causes is None or not critical:
+        return _sentence(Blame(Plights(trace), counterfactual).found()[:_MOST_REASONS]), trace
+    irrelevant = frozenset(step.number for step in trace) - causes.before(critical)
+    if irrelevant and counterfactual.is_shown_without(irrelevant):
+        trace = replace(trace, aside=irrelevant)
+    if not counterfactual.is_about_every_state:
+        return _sentence(Blame(Plights(trace), counterfactual).found()[:_MOST_REASONS]), trace
+    return _Story(trace, causes, counterfactual).told(critical), trace
 
 
 @dataclass(frozen=True)
 class _Reason:
-    """Words, what the run is without that of which they speak, and how strange it is (0: most)."""
+    """A possible cause: how surprising it is (0 is highest), its description, and the intervention that removes it."""
 
     rank: int
     words: str
@@ -60,179 +60,186 @@ class _Reason:
 
 
 class _Story:
-    """The sentence about a run to a state that must not be. Each reason is told once."""
+    """Builds the explanation of an invariant violation, mentioning each cause once."""
 
-    def __init__(self, trace: Trace, causes: Causes, otherwise: Counterfactual) -> None:
-        self.trace, self.causes, self.otherwise = trace, causes, otherwise
+    def __init__(self, trace: Trace, causes: Causes, counterfactual: Counterfactual) -> None:
+        self.trace, self.causes, self.otherwise = trace, causes, counterfactual
         self.plights = Plights(trace)
         self._told: set[str] = set()
         self._blamed: set[int] = set()
         self._used: set[int] = set()
-        """The steps that were needed for what has been told."""
+        """The backward slice of the events explained so far."""
 
-    def told(self, ends: dict[int, list[Cell]]) -> str:
-        """What each of these steps did, and why it could. ends: by the number of a step, the changes that matter."""
-        needed = [n for n in ends if self.otherwise.avoided_by(Intervention(without=frozenset({n})))]
+    def told(self, critical: dict[int, list[Cell]]) -> str:
+        """Describe the necessary steps among ``critical``, the result of ``critical_writes``, and their causes."""
+        needed = [n for n in critical if self.otherwise.avoided_by(Intervention(without=frozenset({n})))]
         steps = [self.trace.steps[number - 1] for number in needed]
-        seen = [step for step in steps if self._turn(step, ends[step.number])] or steps
+        events = [step for step in steps if self._turn(step, critical[step.number])] or steps
         clauses = []
-        for step in seen[:_MOST_EVENTS]:
-            cells = ends[step.number]
+        for step in events[:_MOST_EVENTS]:
+            cells = critical[step.number]
             event = self._event(step, cells)
-            clauses.append(f"{event}{self._reasons(step, cells, event)}{self._unheard(step, seen)}")
-        faults = Blame(self.plights, self.otherwise).of_faults({*self._blamed, *(step.number for step in seen)})
+            clauses.append(f"{event}{self._reasons(step, cells, event)}{self._unheard(step, events)}")
+        faults = Blame(self.plights, self.otherwise).of_faults({*self._blamed, *(step.number for step in events)})
         return _sentence([*faults[:_MOST_REASONS], *clauses])
 
-    # What happens.
+    # Events
 
     def _leads(self, state: State | None, node: Plain) -> bool:
-        ask = self.plights.ask
-        return ask(state, "is_leader", node) is True and ask(state, "is_alive", node) is not False
+        query = self.plights.ask
+        return query(state, "is_leader", node) is True and query(state, "is_alive", node) is not False
 
     def _led_by(self, step: TraceStep) -> list[Plain]:
-        """Who leads from a step on."""
         return [i for i in self.trace.nodes if self._leads(step.state, i) and not self._leads(step.before, i)]
 
     def _event(self, step: TraceStep, cells: list[Cell]) -> str:
-        party, after, turn = self.plights.turned(step), "", self._turn(step, cells)
+        party, trigger, change = self.plights.turned(step), "", self._turn(step, cells)
         if party is not None and self.plights.is_down(step.state, party):
             return self.plights.down(party, step.number)
         if party is not None:
-            if not turn:
+            if not change:
                 return f"{self.plights.name(party)} restarts in step {step.number}"
-            after = ", when it restarts"
+            trigger = ", when it restarts"
         elif step.received is not None and step.actor is not None:
-            after = f", after {self.plights.said(step.received)} from {self.plights.name(step.received.source)}"
-        if turn:
-            return f"{turn} from step {step.number} on{after}"
-        return f"in step {step.number}, {self._value(step, cells[0], 'becomes')}{after}"
+            trigger = f", after {self.plights.said(step.received)} from {self.plights.name(step.received.source)}"
+        if change:
+            return f"{change} from step {step.number} on{trigger}"
+        return f"in step {step.number}, {self._value(step, cells[0], 'becomes')}{trigger}"
 
     def _turn(self, step: TraceStep, cells: list[Cell]) -> str:
-        """Who leads, or whom somebody follows, by what the step changed there; empty where that stays as it was."""
+        """Describe how the step's writes to ``cells`` change who leads or follows, or return "" if they do not."""
         assert step.state is not None
-        ask, name = self.plights.ask, self.plights.name
+        query, name = self.plights.ask, self.plights.name
         undone = [with_values(step.state, {cell: value_at(step.before, cell)}) for cell in cells] or [step.before]
         for before in undone:
             for node in self.trace.nodes:
                 leads, led = (self._leads(state, node) for state in (step.state, before))
                 if leads and not led:
-                    term = ask(step.state, "term_of", node)
+                    term = query(step.state, "term_of", node)
                     return f"{name(node)} leads" + (f" in term {term}" if term else "")
                 if led and not leads:
                     return f"{name(node)} leads no more"
         for before in undone:
             for node in self.trace.nodes:
-                followed = ask(step.state, "leader_of", node)
-                if followed in self.trace.nodes and followed != ask(before, "leader_of", node):
+                followed = query(step.state, "leader_of", node)
+                if followed in self.trace.nodes and followed != query(before, "leader_of", node):
                     return f"{name(node)} follows {name(followed)}"
         return ""
 
     def _place(self, cell: Cell) -> tuple[str, Type]:
-        """``voted_for[1]``, and its type."""
-        name, of = list(self.trace.model.variables.items())[cell[0]]
-        for place in cell[1:]:
-            assert isinstance(of, MapType)
-            name, of = f"{name}[{of.domain.show(of.keys[place])}]", of.of
-        return printable(name), of
+        """Return the name of a location, such as ``voted_for[1]``, and its type."""
+        name, value_type = list(self.trace.model.variables.items())[cell[0]]
+        for index in cell[1:]:
+            assert isinstance(value_type, MapType)
+            name, value_type = f"{name}[{value_type.domain.show(value_type.keys[index])}]", value_type.of
+        return printable(name), value_type
 
     def _value(self, step: TraceStep, cell: Cell, verb: str = "is") -> str:
-        """``voted_for[1] is none``."""
-        name, of = self._place(cell)
+        """Return text such as ``voted_for[1] is none``."""
+        name, value_type = self._place(cell)
         assert step.state is not None
-        value = of.show(value_at(step.state, cell))
+        value = value_type.show(value_at(step.state, cell))
         return printable(f"{name} {verb} {'empty' if value in ('<>', '{}') else value}")
 
-    def _unheard(self, step: TraceStep, seen: list[TraceStep]) -> str:
-        """Which earlier leader the new one has not heard of: nothing that it did depends on that one's election."""
+    def _unheard(self, step: TraceStep, events: list[TraceStep]) -> str:
+        """Name the earlier leaders whose election is not in the new leader's causal past."""
         if not self._led_by(step):
             return ""
-        own = [one.number for one in self.trace.steps[: step.number] if one.actor == step.actor]
-        known = self.causes.could_know(step.number) | self.causes.before(own)
-        earlier = [one for one in seen if one.number < step.number and one.number not in known]
-        names = [self.plights.name(i) for one in earlier for i in self._led_by(one) if self._leads(step.state, i)]
+        actor_steps = [event.number for event in self.trace.steps[: step.number] if event.actor == step.actor]
+        past = self.causes.could_know(step.number) | self.causes.before(actor_steps)
+        earlier = [event for event in events if event.number < step.number and event.number not in past]
+        names = [self.plights.name(i) for event in earlier for i in self._led_by(event) if self._leads(step.state, i)]
         return f", and has not heard that {' and '.join(names)} leads" if names else ""
 
-    # What made it possible.
+    # Causes
 
     def _reasons(self, step: TraceStep, cells: list[Cell], event: str) -> str:
-        """What a step needed that is no matter of course, the strangest first. event: the words before that."""
+        """Return a clause with the most surprising confirmed causes of a step, to follow the text ``event``."""
         needed = self.causes.before([step.number])
-        found = [one for need in self.causes.needs if need.by in needed for one in self._reason(need, needed)]
-        new: list[str] = []
-        for reason in sorted(found, key=lambda one: one.rank):
-            is_new = reason.words not in new and reason.words not in self._told
-            if is_new and len(new) < _MOST_REASONS and self._is_shown(reason, step, cells):
-                new.append(reason.words)
+        candidates = [c for dep in self.causes.needs if dep.by in needed for c in self._reason(dep, needed)]
+        texts: list[str] = []
+        for reason in sorted(candidates, key=lambda c: c.rank):
+            is_new = reason.words not in texts and reason.words not in self._told
+            if is_new and len(texts) < _MOST_REASONS and self._is_shown(reason, step, cells):
+                texts.append(reason.words)
                 self._blamed |= reason.otherwise.without | reason.otherwise.kept.keys()
-        self._told.update(new)
+        self._told.update(texts)
         self._used |= needed
         subject = next(
             (f"{name} " for i in self.trace.nodes if event.startswith(f"{(name := self.plights.name(i))} ")), ""
         )
-        is_clear = subject and step.received is None  # otherwise "it" may be the sender
-        told = [f"it {text.removeprefix(subject)}" if is_clear and text.startswith(subject) else text for text in new]
-        joined = (", and " if "," in told[0] else " and ").join(told) if told else ""
-        return f", because {joined}" if told else ""
+        use_pronoun = subject and step.received is None  # With a message, "it" could mean the sender.
+        phrases = [
+            f"it {text.removeprefix(subject)}" if use_pronoun and text.startswith(subject) else text for text in texts
+        ]
+        joined = (", and " if "," in phrases[0] else " and ").join(phrases) if phrases else ""
+        return f", because {joined}" if phrases else ""
 
     def _is_shown(self, reason: _Reason, step: TraceStep, cells: list[Cell]) -> bool:
-        """Whether neither the step's effect nor the violation comes without what a step is said to have needed."""
+        """Return whether removing the cause prevents both the step's effect and the violation."""
         run = self.otherwise.run(reason.otherwise)
         if run is None or step.state is None:
             return False
-        again = [moment.state for moment in run if moment.number == step.number]
-        comes = [all(value_at(state, cell) == value_at(step.state, cell) for cell in cells) for state in again]
-        return not any(comes) and self.otherwise.avoided_by(reason.otherwise)
+        states = [point.state for point in run if point.number == step.number]
+        recurs = [all(value_at(state, cell) == value_at(step.state, cell) for cell in cells) for state in states]
+        return not any(recurs) and self.otherwise.avoided_by(reason.otherwise)
 
-    def _reason(self, need: Need, needed: frozenset[int]) -> Iterator[_Reason]:
-        """Why a step could be taken as it was."""
-        plights, on, by = self.plights, self.trace.steps[need.on - 1], self.trace.steps[need.by - 1]
-        if need.arrow is not None:
-            if words := plights.out_of_order(need.arrow):
-                yield _Reason(1, words, in_order(plights, need.arrow))
+    def _reason(self, dep: Need, needed: frozenset[int]) -> Iterator[_Reason]:
+        """Yield the noteworthy explanations of one dependency."""
+        faults, source, dependent = self.plights, self.trace.steps[dep.on - 1], self.trace.steps[dep.by - 1]
+        if dep.arrow is not None:
+            if text := faults.out_of_order(dep.arrow):
+                yield _Reason(1, text, in_order(faults, dep.arrow))
             return
-        assert on.state is not None
-        party, without = plights.turned(on), Intervention(without=frozenset({on.number}))
-        undone = with_values(on.state, {cell: value_at(on.before, cell) for cell in need.cells})
-        if need.cells[0][0] in self.causes.links:
-            failed = [arrow for arrow in plights.arrows if _is_failed(arrow, on)]
-            yield from (_Reason(2, plights.lost(arrow), without) for arrow in failed)
-        elif party is not None and plights.is_down(on.state, party) != plights.is_down(undone, party):
-            if by.actor != party and plights.is_down(on.state, party):
-                yield _Reason(2, plights.down(party, on.number), without)
-        elif resumed := [i for i in self.trace.nodes if self._is_resumed(on, i)]:
+        assert source.state is not None
+        party, without = faults.turned(source), Intervention(without=frozenset({source.number}))
+        undone = with_values(source.state, {cell: value_at(source.before, cell) for cell in dep.cells})
+        if dep.cells[0][0] in self.causes.links:
+            failed = [arrow for arrow in faults.arrows if _is_failed(arrow, source)]
+            yield from (_Reason(2, faults.lost(arrow), without) for arrow in failed)
+        elif party is not None and faults.is_down(source.state, party) != faults.is_down(undone, party):
+            if dependent.actor != party and faults.is_down(source.state, party):
+                yield _Reason(2, faults.down(party, source.number), without)
+        elif resumed := [i for i in self.trace.nodes if self._is_resumed(source, i)]:
             paused = frozenset(step.number for step in self.trace if self._is_resumed(step, resumed[0], False))
-            yield _Reason(0, plights.paused(resumed[0], on.number - 1), Intervention(without=paused))
-        elif begun := list(plights.begun(on, undone)):
-            yield _Reason(2, begun[0], without)
+            yield _Reason(0, faults.paused(resumed[0], source.number - 1), Intervention(without=paused))
+        elif new_faults := list(faults.begun(source, undone)):
+            yield _Reason(2, new_faults[0], without)
         else:
-            yield from self._reset(on, need.cells[0], needed)
+            yield from self._reset(source, dep.cells[0], needed)
 
-    def _reset(self, on: TraceStep, cell: Cell, needed: frozenset[int]) -> Iterator[_Reason]:
-        """That a step puts something back to what it was when the run began."""
-        assert on.state is not None
-        party, value, kept = self.plights.turned(on), value_at(on.state, cell), Intervention(kept={on.number: (cell,)})
-        if on.rule.timing is Timing.TICK:
+    def _reset(self, step: TraceStep, cell: Cell, needed: frozenset[int]) -> Iterator[_Reason]:
+        """Yield a cause if the step expires a timer or resets a cell to its initial value."""
+        assert step.state is not None
+        party, value, undo = (
+            self.plights.turned(step),
+            value_at(step.state, cell),
+            Intervention(kept={step.number: (cell,)}),
+        )
+        if step.rule.timing is Timing.TICK:
             if value == 0:
-                yield _Reason(3, f"{self._place(cell)[0]} runs out in step {on.number}", kept)
+                yield _Reason(3, f"{self._place(cell)[0]} runs out in step {step.number}", undo)
         elif value != value_at(self.trace.initial, cell):
             return
         elif party is not None:
-            yield self._forgotten(on, party, needed)
-        elif on.is_fault_of_environment or self._was_used(cell, on.number, needed):
-            yield _Reason(0, f"{self._value(on, cell)} again since step {on.number}", kept)
+            yield self._forgotten(step, party, needed)
+        elif step.is_fault_of_environment or self._was_used(cell, step.number, needed):
+            yield _Reason(0, f"{self._value(step, cell)} again since step {step.number}", undo)
 
     def _forgotten(self, crash: TraceStep, party: Plain, needed: frozenset[int]) -> _Reason:
-        """What a party loses in a crash, of all that the needed steps depend on."""
+        """Describe the state that a party loses in a crash and that the needed steps depend on."""
         assert crash.state is not None
-        cells = [need.cells[0] for need in self.causes.needs if need.on == crash.number and need.by in needed]
+        cells = [dep.cells[0] for dep in self.causes.needs if dep.on == crash.number and dep.by in needed]
         lost = [cell for cell in cells if value_at(crash.state, cell) == value_at(self.trace.initial, cell)]
-        places = [self._place(cell)[0].removesuffix(f"[{self.plights.short(party)}]") for cell in lost]
-        what = listed(list(dict.fromkeys(places)))
-        words = f"{self.plights.name(party)} forgets {what} in step {crash.number}, when it goes down"
-        return _Reason(0, words, Intervention(kept={crash.number: tuple(lost)}))
+        names = [self._place(cell)[0].removesuffix(f"[{self.plights.short(party)}]") for cell in lost]
+        variables = listed(list(dict.fromkeys(names)))
+        text = f"{self.plights.name(party)} forgets {variables} in step {crash.number}, when it goes down"
+        return _Reason(0, text, Intervention(kept={crash.number: tuple(lost)}))
 
     def _was_used(self, cell: Cell, number: int, needed: frozenset[int]) -> bool:
-        """Whether what has been told needed what stood there before a step of somebody else, and not that step."""
+        """Return whether step ``number``, by another actor, overwrites a value that an already explained event relied
+        on.
+        """
         writers = [
             step.number
             for step in self.trace.steps[: number - 1]
@@ -240,11 +247,11 @@ class _Story:
         ]
         if not writers or number in self._used or writers[-1] not in self._used:
             return False
-        before, on, by = (self.trace.steps[one - 1] for one in (writers[-1], number, max(needed)))
-        return not before.is_fault_of_environment and on.actor != by.actor
+        writer, overwriter, last = (self.trace.steps[n - 1] for n in (writers[-1], number, max(needed)))
+        return not writer.is_fault_of_environment and overwriter.actor != last.actor
 
     def _is_resumed(self, step: TraceStep, node: Plain, resumed: bool = True) -> bool:
-        """Whether a node goes on in a step after a pause, or else whether its pause begins."""
+        """Return whether the step ends a node's pause or, if ``resumed`` is false, starts it."""
         before, after = (self.plights.is_paused(state, node) for state in (step.before, step.state))
         return before != after and before is resumed
 

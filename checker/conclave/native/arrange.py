@@ -1,8 +1,8 @@
-"""Which cells share a word: those that change together, and as few words as that allows.
+"""Assigns cells to machine words, keeping together the cells that change together.
 
-A step rewrites every word that it changes a cell of, and the explorer looks up what has changed. So cells that
-the same steps change belong together. Pairs of groups are joined, the most alike first (by the share of the
-steps that change either and change both), as long as they fit into a word; what is left over fills gaps.
+A step rewrites each word in which it changes a cell, and the search must look up every changed word. Groups of cells
+are therefore merged greedily, by the Jaccard similarity of the sets of steps that write them, while they fit into a
+word. First-fit packing then fills the gaps.
 """
 
 from __future__ import annotations
@@ -16,12 +16,12 @@ from itertools import combinations
 from conclave.native.queues import WORD
 
 MOST_PAIRED = 200
-"""With more groups than this, only neighbors are compared: comparing all pairs would take too long."""
+"""With more groups, only nearby ones are compared, to avoid quadratic time."""
 
 
 @dataclass(frozen=True)
 class Item:
-    """A part of a cell: ``width`` bits that must lie in one word."""
+    """A part of a cell: ``width`` bits that must not straddle a word boundary."""
 
     cell: int
     part: int
@@ -30,7 +30,7 @@ class Item:
 
 @dataclass(frozen=True)
 class _Group:
-    """Items for one word, and the set of the steps that change any, as a mask."""
+    """Cell parts that share a word, and the bit mask of the steps that write any of them."""
 
     items: tuple[Item, ...]
     steps: int
@@ -39,58 +39,58 @@ class _Group:
     def width(self) -> int:
         return sum(item.width for item in self.items)
 
-    def with_(self, other: _Group) -> _Group:
-        return _Group(self.items + other.items, self.steps | other.steps)
+    def with_(self, group: _Group) -> _Group:
+        return _Group(self.items + group.items, self.steps | group.steps)
 
 
 def arrange(items: Sequence[Item], changes: Sequence[Sequence[int]]) -> list[list[Item]]:
-    """The items of each word, the lowest first and the widest last; ``changes``: by step, the cells that it changes."""
-    steps: dict[int, int] = {}
+    """Return the parts in each word, from the low bits up. ``changes`` lists the cells that each step writes."""
+    writers: dict[int, int] = {}
     for number, cells in enumerate(changes):
         for cell in cells:
-            steps[cell] = steps.get(cell, 0) | 1 << number
-    groups = _alike([_Group((item,), steps.get(item.cell, 0)) for item in items])
+            writers[cell] = writers.get(cell, 0) | 1 << number
+    groups = _alike([_Group((item,), writers.get(item.cell, 0)) for item in items])
     words = _fill(_join(groups))
-    loose = _fill([_Group((item,), 0) for group in words for item in sorted(group.items, key=_order)])
-    if len(loose) < len(words):
-        words = loose
+    first_fit = _fill([_Group((item,), 0) for group in words for item in sorted(group.items, key=_order)])
+    if len(first_fit) < len(words):
+        words = first_fit
     ordered = [sorted(group.items, key=_order) for group in words]
     return sorted(ordered, key=lambda word: min((item.cell, item.part) for item in word))
 
 
 def _order(item: Item) -> tuple[int, int, int]:
-    """The widest items lie on top, where they are read without a mask."""
+    """Sort wide parts into the top bits, where they can be read without a mask."""
     return (item.width if item.width > WORD // 8 else 0, item.cell, item.part)
 
 
 def _alike(groups: Sequence[_Group]) -> list[_Group]:
-    """Groups that the same steps change put together, in order, up to a word each."""
-    found: dict[int, list[_Group]] = {}
+    """Merge, in order, the groups that have the same writers, as far as they fit into a word."""
+    by_writers: dict[int, list[_Group]] = {}
     for group in groups:
-        same = found.setdefault(group.steps, [])
-        if same and same[-1].width + group.width <= WORD:
-            same[-1] = same[-1].with_(group)
+        bucket = by_writers.setdefault(group.steps, [])
+        if bucket and bucket[-1].width + group.width <= WORD:
+            bucket[-1] = bucket[-1].with_(group)
         else:
-            same.append(group)
-    return [group for same in found.values() for group in same]
+            bucket.append(group)
+    return [group for bucket in by_writers.values() for group in bucket]
 
 
 def _join(groups: Sequence[_Group]) -> list[_Group]:
-    """Pairs of groups joined, the most alike first."""
+    """Merge pairs of groups in order of decreasing similarity."""
     alive = dict(enumerate(groups))
     heap: list[tuple[float, int, int]] = []
     for a, b in combinations(alive, 2):
         if len(alive) <= MOST_PAIRED or b - a <= MOST_PAIRED // 8:
             _offer(heap, alive, a, b)
-    fresh = len(alive)
+    next_id = len(alive)
     while heap:
         _, a, b = heappop(heap)
         if a in alive and b in alive:
-            alive[fresh] = alive.pop(a).with_(alive.pop(b))
-            for other in list(alive):
-                if other != fresh:
-                    _offer(heap, alive, other, fresh)
-            fresh += 1
+            alive[next_id] = alive.pop(a).with_(alive.pop(b))
+            for candidate in list(alive):
+                if candidate != next_id:
+                    _offer(heap, alive, candidate, next_id)
+            next_id += 1
     return list(alive.values())
 
 
@@ -104,9 +104,8 @@ def _offer(heap: list[tuple[float, int, int]], alive: dict[int, _Group], a: int,
 
 
 def _fill(groups: Sequence[_Group]) -> list[_Group]:
-    """Each group in the first word with room for it."""
     words: list[_Group] = []
-    full = 0  # so many of the first words have no room left
+    full = 0  # Length of the prefix of full words.
     for group in groups:
         while full < len(words) and words[full].width == WORD:
             full += 1

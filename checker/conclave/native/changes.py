@@ -1,4 +1,4 @@
-"""The words of a state after some cells have changed."""
+"""Emits the code that writes updated cells into the words of a packed state."""
 
 from __future__ import annotations
 
@@ -12,29 +12,28 @@ from conclave.native.queues import WORD
 
 
 def changed_words(translator: NativeTranslator, updates: Mapping[int, Expr]) -> dict[int, str]:
-    """The new values of the words of a state that hold a cell that changes."""
+    """Return the new value of each word that holds an updated cell, by word index."""
     function, layout = translator.function, translator.layout
     parts: dict[int, list[str]] = {}
-    kept = dict.fromkeys(range(layout.words), (1 << WORD) - 1)
+    keep_masks = dict.fromkeys(range(layout.words), (1 << WORD) - 1)
     for number, update in updates.items():
         place = layout.places[number]
         for field, value in zip(place.fields, _parts(translator, update, place.low), strict=True):
             if field.width:
                 parts.setdefault(field.word, []).append(_shifted(function, field, value))
-                kept[field.word] &= ~field.in_place
-    found = {}
+                keep_masks[field.word] &= ~field.in_place
+    new_words = {}
     for number, values in parts.items():
-        if kept[number] & layout.used(number):
-            values.append(function.value(f"and i64 {translator.word(number)}, {word(kept[number])}"))
+        if keep_masks[number] & layout.used(number):
+            values.append(function.value(f"and i64 {translator.word(number)}, {word(keep_masks[number])}"))
         value = values[0]
-        for other in values[1:]:
-            value = function.value(f"or i64 {value}, {other}")
-        found[number] = value
-    return found
+        for part in values[1:]:
+            value = function.value(f"or i64 {value}, {part}")
+        new_words[number] = value
+    return new_words
 
 
 def _parts(translator: NativeTranslator, update: Expr, low: int) -> tuple[str, ...]:
-    """What the fields of a cell hold for a new value."""
     if update.kind is Kind.INT:
         return (translator.above(update, low),)
     values = translator.of(update)

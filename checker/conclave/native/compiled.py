@@ -1,4 +1,4 @@
-"""A transition system as native code, ready for the explorer."""
+"""JIT-compiles the steps and predicates of a transition system for explicit-state search."""
 
 from __future__ import annotations
 
@@ -25,24 +25,24 @@ if TYPE_CHECKING:
     from numpy.typing import NDArray
 
 SHORT = 3600
-"""Lines of LLVM assembly that are compiled well at once, which takes up to 0.07 s: most of that passes
-while modules are imported, and the rest is less than it saves of half a second of search."""
+"""IR up to this size is optimized right away. That takes at most 0.07 s, mostly overlaps with imports, and pays off
+within half a second of search.
+"""
 
 _SECONDS_PER_LINE = 5e-5
-"""What LLVM takes to compile a line well, on a busy machine; quickly, a sixth of it."""
+"""Optimized compile time per line of IR on a busy machine. Unoptimized compilation takes a sixth of that."""
 
 _START = 0.1
-"""What it takes to start a process that does so."""
 
 
 class Native:
-    """Native code for a system. Addresses are good as long as the object lives.
+    """The machine code of a transition system. Its addresses are valid while this object lives.
 
-    layout: where the cells are in the words of a state.
-    words: 64-bit words of a state. fanout: no state has more successors; at least 1.
+    Large systems start with unoptimized code, which runs at about half speed; see ``compile_optimized``.
 
-    The code of a large system is compiled quickly at first, and runs at about half the speed that it could have:
-    see ``compile_well``.
+    layout: the positions of the cells in a packed state.
+    words: the number of 64-bit words per state.
+    fanout: an upper bound on the successors of a state, at least 1.
     """
 
     def __init__(self, system: TransitionSystem, optimized: bool | None = None, is_probed: bool = False) -> None:
@@ -65,81 +65,80 @@ class Native:
 
     @property
     def step(self) -> int:
-        """The address of a function that writes all successors and their labels: see ``add_step``."""
+        """The address of the function that writes all successors and their labels; see ``add_step``."""
         return self._main.address("step")
 
     @property
     def raising(self) -> int:
-        """The address of a function like ``step`` that tells which lowest numbers grow: see ``add_step``."""
+        """The address of the variant of ``step`` that reports which counter minimums grow; see ``add_step``."""
         return self._main.address("raising")
 
     @property
     def is_being_compiled(self) -> bool:
-        """Whether whoever asks for the address of ``step`` has to wait."""
+        """Whether reading ``step`` would block."""
         return self._first.is_being_made
 
     @property
     def check(self) -> int:
         """The address of ``uint64 check(const uint64* state, uint64 part)``.
 
-        Bit k of what it returns is set where predicate k of the part is false or could not be evaluated; bit ``FAULT``
-        where any could not. A part is ``PER_CHECK`` predicates of the system.
+        A part is a batch of ``PER_CHECK`` predicates. Bit k of the result is set if its k-th predicate is false or has
+        a model error, and ``ERROR_BIT`` if any has a model error.
         """
         return self._main.address("check")
 
     def compile_well(self) -> CompiledApart:
-        """Begin to compile ``step`` and ``check`` again, well: see ``go_over_to``.
+        """Start an optimizing compilation in the background, for ``switch_to``.
 
-        Quick code takes 5 to 20 percent more of the time of a search, so this pays for a search that takes about
-        twenty times ``optimizing_takes``.
+        Unoptimized code adds 5 to 20 % to the search time, so this pays off for searches of about 20 times
+        ``optimization_seconds``.
         """
         return CompiledApart(self.assembly)
 
-    def go_over_to(self, better: CompiledApart) -> None:
-        """Use better code that is ready. Successors and their order stay the same, and the old addresses good."""
-        self._main, self.is_optimized = better, True
+    def go_over_to(self, code: CompiledApart) -> None:
+        """Switch to finished optimized code. Successors keep their order, and old addresses stay valid."""
+        self._main, self.is_optimized = code, True
 
     @property
     def optimizing_takes(self) -> float:
-        """About how many seconds ``compile_well`` would take now."""
+        """The estimated duration of ``compile_optimized``."""
         return 0.0 if self.is_optimized else _START + self.assembly.count("\n") * _SECONDS_PER_LINE
 
-    def relevant(self, wanted: int) -> list[int]:
-        """By word, the bits that decide which predicates of a mask hold, and whether any could not be evaluated."""
+    def relevant(self, selected: int) -> list[int]:
+        """Return, per word, the bits that affect the predicates in the mask ``selected`` or any predicate's model
+        error.
+        """
         predicates = self.system.predicates
-        values = [predicate.value for k, predicate in enumerate(predicates) if wanted >> k & 1]
+        values = [predicate.value for k, predicate in enumerate(predicates) if selected >> k & 1]
         return self.layout.masks(cells_in([*values, *(predicate.fault for predicate in predicates)]))
 
     @cached_property
     def initial(self) -> NDArray[np.uint64]:
-        """The packed initial states, (states, words). Raises ``UsageError`` if there are too many to be listed."""
+        """The packed initial states, one per row. Raises ``UsageError`` if there are too many to enumerate."""
         from conclave.native.initial_states import initial_words
 
         words = initial_words(self.system, self.layout)
         return words if self.system.start is None else words[self._may_start(words, self.system.start)]
 
     def _may_start(self, words: NDArray[np.uint64], start: Predicate) -> list[bool]:
-        """Which of the packed states satisfy the model's own condition on initial states.
-
-        Raises ``ModelMistake`` where it cannot be told.
-        """
-        goes_wrong = Predicate("", start.fault, (), Terms().false)
+        """Evaluate the model's initial condition on packed states. Raises ``ModelMistake`` if the evaluation fails."""
+        has_error = Predicate("", start.fault, (), Terms().false)
         holds = ctypes.CFUNCTYPE(ctypes.c_uint64, ctypes.c_void_p, ctypes.c_uint64)(
-            self.predicates_address([start, goes_wrong])
+            self.predicates_address([start, has_error])
         )
-        found = []
-        for row, at in enumerate(range(words.ctypes.data, words.ctypes.data + words.nbytes, words.strides[0])):
+        allowed = []
+        for row, address in enumerate(range(words.ctypes.data, words.ctypes.data + words.nbytes, words.strides[0])):
             keep_going()
-            mask = holds(at, 0)
-            if mask & 2:  # the model's own Python says why
+            mask = holds(address, 0)
+            if mask & 2:  # Let the model's Python code raise the detailed error.
                 self.system.model.may_start(self.system.decode(self.layout.unpack(words[row])))
-            found.append(mask == 1)
-        return found
+            allowed.append(mask == 1)
+        return allowed
 
     def predicates_address(self, predicates: Sequence[Predicate]) -> int:
-        """The address of a new ``uint64 holds(const uint64* state, uint64 part)``, as ``check`` is.
+        """Compile ``uint64 holds(const uint64* state, uint64 part)`` and return its address.
 
-        Bit k is set where predicate k of the part holds, which it does not if it could not be evaluated.
+        Parts are as for ``check``. Bit k of the result is set if the k-th predicate is true and has no model error.
         """
         module = Module()
         is_probed = self._probes is not None and any(predicate.python for predicate in predicates)
@@ -152,7 +151,7 @@ class Native:
         return code.address("holds")
 
     def samples(self, remote_records: Sequence[bytes] = ()) -> Iterator[Sample]:
-        """What the probes have recorded: in this process, and in others that ran the same ``assembly``."""
+        """Yield the samples that the probes recorded here and in other processes that ran the same ``assembly``."""
         assert self._probes is not None
         for records in remote_records:
             yield from self._probes.samples(records)
@@ -162,36 +161,36 @@ class Native:
 
     @contextmanager
     def unobserved(self) -> Iterator[None]:
-        """While the block runs, ``step`` may be called for states that are not reachable: the probes are off."""
+        """Suspend the probes, so that ``step`` may be called on unreachable states."""
         with nullcontext() if self._probes is None else self._probes.suspended(self._main.address("awaited")):
             yield
 
 
 def compile_native(system: TransitionSystem, optimized: bool | None = None, is_probed: bool = False) -> Native:
-    """Native code for the steps and the predicates of a system.
+    """Compile the steps and predicates of a system.
 
-    ``optimized``: compile well, or quickly; left out, well if that takes little time.
-    ``is_probed``: the code records a state for each branch that is taken (``probes.py``).
+    optimized: whether to run LLVM's optimizer; by default only for small systems.
+    is_probed: whether the code records a sample state for each branch taken; see ``probes.py``.
     """
     return Native(system, optimized, is_probed)
 
 
 class Weights:
-    """Native code for a number per step; the address is good as long as the object lives.
+    """Machine code that computes a weight per transition. The address is valid while this object lives.
 
-    values: for each instance of the system an expression over the state before the step, from 0 to 2^32 - 1.
-    address: of a function like ``step``, with the same successors in the same order. It writes their numbers where
-        ``step`` writes their labels; what it writes as states means nothing.
+    values: the weight of each rule instance, as an expression over the pre-state in the range 0 to 2^32 - 1.
+    address: a function like ``step``, with the same successor order, that writes weights instead of labels. The states
+        that it writes are meaningless.
     """
 
     def __init__(self, native: Native, values: Sequence[Expr]) -> None:
         system = native.system
-        # A step that changes nothing and whose label is the number: its label is 0, plus the number as a message code.
-        weighed = [
-            replace(one, label=0, updates={}, message_code=value, unlowered=None)
-            for one, value in zip(system.instances, values, strict=True)
+        # A step's label is its base label plus its message code, so use 0 and the weight.
+        weighted = [
+            replace(instance, label=0, updates={}, message_code=value, unlowered=None)
+            for instance, value in zip(system.instances, values, strict=True)
         ]
         module = Module()
-        add_step(module, replace(system, instances=tuple(weighed), lowering=None), native.layout)
+        add_step(module, replace(system, instances=tuple(weighted), lowering=None), native.layout)
         self._code = MachineCode(module.text(), optimized=False)
         self.address = self._code.address("step")

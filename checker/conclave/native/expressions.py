@@ -1,8 +1,7 @@
-"""Expressions as LLVM instructions: truth values are ``i1``, numbers ``i64``, queues a word for each of their parts.
+"""Translates expressions to LLVM IR. Booleans are ``i1``, integers ``i64``, and queues one ``i64`` per part.
 
-Expressions are evaluated in full, whether or not the outcome is used, so that every instruction must be safe for
-any operand: no division can trap, no shift is as wide as a word. What an expression is worth where its bounds do
-not hold (below a check that fails) does not matter, since nobody looks at it.
+Evaluation is eager, so every instruction must be safe for any operand: divisions cannot trap, and shifts stay below the
+word size. After a failed check an expression may leave its bounds, but its value is then unused.
 """
 
 from __future__ import annotations
@@ -20,13 +19,13 @@ from conclave.native.scoped_cache import AtHand
 from conclave.native.tables import entry
 
 Value = tuple[str, ...]
-"""The LLVM values that an expression is made of: one, or one for each part of a queue."""
+"""The LLVM values of an expression: one for a scalar, or one per part of a queue."""
 
 Asked = tuple[dict[Question, list[int]], list[Expr]]
 
 
 class NativeTranslator:
-    """Writes the instructions for expressions over the state at ``%state`` into a function."""
+    """Emits the instructions for expressions over the packed state at ``%state``."""
 
     def __init__(self, function: Function, layout: Layout) -> None:
         self.function = function
@@ -38,48 +37,46 @@ class NativeTranslator:
     # Values.
 
     def one(self, expr: Expr) -> str:
-        """The value of a number or truth value."""
-        found: Value = self.at_hand.get(expr) or self.of(expr)
-        return found[0]
+        value: Value = self.at_hand.get(expr) or self.of(expr)
+        return value[0]
 
     def of(self, root: Expr) -> Value:
-        """The value of an expression; what it is made of is written only where it is not yet at hand."""
-        at_hand = self.at_hand
-        if root not in at_hand:
+        """Translate an expression, reusing cached subexpressions."""
+        cache = self.at_hand
+        if root not in cache:
             stack = [root]
             while stack:
                 expr = stack[-1]
-                if expr not in at_hand:
-                    waiting = [part for part in self._needs(expr) if part not in at_hand]
-                    if waiting:
-                        waiting.reverse()
-                        stack += waiting
+                if expr not in cache:
+                    missing = [operand for operand in self._needs(expr) if operand not in cache]
+                    if missing:
+                        missing.reverse()
+                        stack += missing
                         continue
-                    at_hand.put(expr, _TRANSLATE[expr.op](self, expr))
+                    cache.put(expr, _TRANSLATE[expr.op](self, expr))
                 stack.pop()
-        found: Value = at_hand[root]
-        return found
+        value: Value = cache[root]
+        return value
 
     def above(self, expr: Expr, low: int) -> str:
-        """A number, less ``low``."""
+        """Return the value of ``expr - low``, with all constant offsets folded into one addition."""
         root, offset = _root_of(expr)
         if root.is_const:
             return word(root.data + offset - low)
-        value, more = self._raw(root)
-        more += offset - low
-        return self._value(f"add i64 {value}, {word(more)}") if more else value
+        value, addend = self._raw(root)
+        addend += offset - low
+        return self._value(f"add i64 {value}, {word(addend)}") if addend else value
 
     def word(self, number: int) -> str:
-        """A word of the state before the step."""
-        found: str | None = self.at_hand.get(number)
-        if found is None:
+        value: str | None = self.at_hand.get(number)
+        if value is None:
             address = self._value(f"getelementptr i64, ptr %state, i64 {number}") if number else "%state"
-            found = self._value(f"load i64, ptr {address}, align 8")
-            self.at_hand.put(number, found)
-        return found
+            value = self._value(f"load i64, ptr {address}, align 8")
+            self.at_hand.put(number, value)
+        return value
 
     def assume(self, conditions: Iterable[Expr]) -> None:
-        """Take conditions for granted: they hold wherever the code that follows gets."""
+        """Record conditions that hold in all the code that follows."""
         for condition in conditions:
             if condition.op is Op.NOT:
                 self.at_hand.put(condition.args[0], ("false",))
@@ -88,18 +85,17 @@ class NativeTranslator:
                 self.at_hand.put(("filled", condition.args[1].args[0]), True)
 
     def _raw(self, root: Expr) -> tuple[str, int]:
-        """A value and what to add to it: a cell is kept less its lowest value, which may not be needed."""
+        """Return (value, bias) such that ``root`` is their sum. Cells are stored relative to their lower bound."""
         if root.op is not Op.CELL:
             return self.one(root), 0
-        found: str | None = self.at_hand.get(("raw", root))
+        value: str | None = self.at_hand.get(("raw", root))
         place = self.layout.places[root.data]
-        if found is None:
-            found = self._field(place.fields[0])
-            self.at_hand.put(("raw", root), found)
-        return found, place.low
+        if value is None:
+            value = self._field(place.fields[0])
+            self.at_hand.put(("raw", root), value)
+        return value, place.low
 
     def _field(self, field: BitField) -> str:
-        """What a field of the state holds."""
         if field.width == 0:
             return "0"
         value = self.word(field.word)
@@ -110,7 +106,7 @@ class NativeTranslator:
         return value
 
     def _needs(self, expr: Expr) -> Iterable[Expr]:
-        """The expressions whose values the translation uses."""
+        """Return the subexpressions that must be translated before ``expr``."""
         op, args = expr.op, expr.args
         if op is Op.EQ or op is Op.LT or op is Op.LE:
             length = _length_compared(expr)
@@ -123,11 +119,11 @@ class NativeTranslator:
             if root is not expr:
                 return () if _is_at_hand(root) else (root,)
         elif op is Op.OR:
-            asked, rest = self._questions(expr)
-            if asked:
-                wanted = (root for question in asked for root, _ in (_root_of(question.wanted),))
+            queries, rest = self._questions(expr)
+            if queries:
+                wanted = (root for query in queries for root, _ in (_root_of(query.wanted),))
                 roots = [root for root in wanted if not _is_at_hand(root)]
-                return [*(question.queue for question in asked), *roots, *rest]
+                return [*(query.queue for query in queries), *roots, *rest]
         elif op is Op.ITE:
             condition = self.at_hand.get(args[0])
             if condition == ("true",):
@@ -136,7 +132,7 @@ class NativeTranslator:
                 return args[2:]
         return args
 
-    # One operator each.
+    # One method per operator.
 
     def _const(self, expr: Expr) -> Value:
         if expr.kind is Kind.BOOL:
@@ -165,48 +161,48 @@ class NativeTranslator:
         return (self._chain("and", "true", [self.one(part) for part in expr.args]),)
 
     def _or(self, expr: Expr) -> Value:
-        asked, rest = self._questions(expr)
-        answers = [self._answer(question, places) for question, places in asked.items()]
-        return (self._chain("or", "false", [*map(self.one, rest), *answers]),)
+        queries, rest = self._questions(expr)
+        results = [self._answer(query, indices) for query, indices in queries.items()]
+        return (self._chain("or", "false", [*map(self.one, rest), *results]),)
 
-    def _chain(self, name: str, neutral: str, parts: Sequence[str]) -> str:
-        found = neutral
+    def _chain(self, opcode: str, neutral: str, parts: Sequence[str]) -> str:
+        result = neutral
         for part in parts:
-            if found == neutral:
-                found = part
+            if result == neutral:
+                result = part
             elif part != neutral:
-                found = self._value(f"{name} i1 {found}, {part}")
-        return found
+                result = self._value(f"{opcode} i1 {result}, {part}")
+        return result
 
     def _questions(self, expr: Expr) -> Asked:
-        found = self._asked.get(expr)
-        if found is None:
-            found = self._asked[expr] = questions(expr)
-        return found
+        split = self._asked.get(expr)
+        if split is None:
+            split = self._asked[expr] = questions(expr)
+        return split
 
-    def _answer(self, question: Question, places: Sequence[int]) -> str:
-        code, queue = self._queues(question.queue), self.of(question.queue)
-        field = (question.shift, question.width)
-        most = (1 << question.width) - 1
-        wanted = question.wanted
-        least, greatest = wanted.low - question.offset, wanted.high - question.offset
+    def _answer(self, query: Question, indices: Sequence[int]) -> str:
+        code, queue = self._queues(query.queue), self.of(query.queue)
+        field = (query.shift, query.width)
+        field_max = (1 << query.width) - 1
+        wanted = query.wanted
+        low, high = wanted.low - query.offset, wanted.high - query.offset
         if wanted.is_const:
-            if 0 <= least <= most:
-                return code.any_element(queue, places, field, str(least), question.equal)
-            return self._otherwise(question, places)
-        value = self.above(wanted, question.offset)
-        if least >= 0 and greatest <= most:
-            return code.any_element(queue, places, field, value, question.equal)
-        fits = self._value(f"icmp ule i64 {value}, {word(most)}")
-        value = self._value(f"and i64 {value}, {word(most)}")
-        found = code.any_element(queue, places, field, value, question.equal)
-        return select(self.function, fits, "i1", found, self._otherwise(question, places))
+            if 0 <= low <= field_max:
+                return code.any_element(queue, indices, field, str(low), query.equal)
+            return self._otherwise(query, indices)
+        value = self.above(wanted, query.offset)
+        if low >= 0 and high <= field_max:
+            return code.any_element(queue, indices, field, value, query.equal)
+        fits = self._value(f"icmp ule i64 {value}, {word(field_max)}")
+        value = self._value(f"and i64 {value}, {word(field_max)}")
+        matches = code.any_element(queue, indices, field, value, query.equal)
+        return select(self.function, fits, "i1", matches, self._otherwise(query, indices))
 
-    def _otherwise(self, question: Question, places: Sequence[int]) -> str:
-        """The answer where no element can have the value that is asked for."""
-        if question.equal:
+    def _otherwise(self, query: Question, indices: Sequence[int]) -> str:
+        """Return the query's result if the searched value does not fit in the element's field."""
+        if query.equal:
             return "false"
-        return self._queues(question.queue).is_as_long(self.of(question.queue), min(places) + 1)
+        return self._queues(query.queue).is_as_long(self.of(query.queue), min(indices) + 1)
 
     def _compare(self, expr: Expr) -> Value:
         left, right = expr.args
@@ -216,14 +212,13 @@ class NativeTranslator:
         if left.kind is Kind.BOOL:
             return (self._value(f"icmp eq i1 {self.one(left)}, {self.one(right)}"),)
         relation = {Op.EQ: "eq", Op.LT: "slt", Op.LE: "sle"}[expr.op]
-        # Compare both less the same number: a literal takes it, and a cell need not be raised to its value.
-        less = self._lowest(left if right.is_const or left.op is Op.CELL else right)
-        if abs(less) >= _FAR:
-            less = 0
-        return (self._value(f"icmp {relation} i64 {self.above(left, less)}, {self.above(right, less)}"),)
+        # Subtract the same bias from both sides: it folds into a literal, and a cell can be compared as stored.
+        bias = self._lowest(left if right.is_const or left.op is Op.CELL else right)
+        if abs(bias) >= _FAR:
+            bias = 0
+        return (self._value(f"icmp {relation} i64 {self.above(left, bias)}, {self.above(right, bias)}"),)
 
     def _lowest(self, expr: Expr) -> int:
-        """What is to be added to the raw value of a number."""
         root, offset = _root_of(expr)
         return offset + (self.layout.places[root.data].low if root.op is Op.CELL else 0)
 
@@ -252,9 +247,9 @@ class NativeTranslator:
         condition = self.one(expr.args[0])
         if condition in ("true", "false"):
             return self.of(expr.args[1 if condition == "true" else 2])
-        kind = _TYPE[expr.kind]
+        llvm_type = _TYPE[expr.kind]
         pairs = zip(self.of(expr.args[1]), self.of(expr.args[2]), strict=True)
-        return tuple(select(self.function, condition, kind, yes, no) for yes, no in pairs)
+        return tuple(select(self.function, condition, llvm_type, if_true, if_false) for if_true, if_false in pairs)
 
     def _pick(self, expr: Expr) -> Value:
         index, items = self.one(expr.args[0]), expr.args[1:]
@@ -266,8 +261,8 @@ class NativeTranslator:
         return (self.above(expr, 0),)
 
     def _bit(self, expr: Expr) -> Value:
-        place = self._value(f"and i64 {self.one(expr.args[0])}, {WORD - 1}")
-        return (self._value(f"shl i64 1, {place}"),)
+        shift = self._value(f"and i64 {self.one(expr.args[0])}, {WORD - 1}")
+        return (self._value(f"shl i64 1, {shift}"),)
 
     def _popcount(self, expr: Expr) -> Value:
         self.function.module.declare("i64 @llvm.ctpop.i64(i64)")
@@ -281,17 +276,17 @@ class NativeTranslator:
         return (self._value(f"and i64 {value}, {word((1 << width) - 1)}"),)
 
     def _concat(self, expr: Expr) -> Value:
-        found = ""
-        at = 0
+        result = ""
+        offset = 0
         for arg, width in zip(expr.args, expr.data, strict=True):
             value = self.one(arg)
             if not (arg.low >= 0 and arg.high < 1 << width):
                 value = self._value(f"and i64 {value}, {word((1 << width) - 1)}")
-            if at:
-                value = self._value(f"shl i64 {value}, {at}")
-            found = self._value(f"or i64 {found}, {value}") if found else value
-            at += width
-        return (found,)
+            if offset:
+                value = self._value(f"shl i64 {value}, {offset}")
+            result = self._value(f"or i64 {result}, {value}") if result else value
+            offset += width
+        return (result,)
 
     def _entry(self, expr: Expr) -> Value:
         return (entry(self.function, expr.data, self.one(expr.args[0])),)
@@ -319,20 +314,20 @@ class NativeTranslator:
 
     def _item(self, expr: Expr) -> Value:
         queue, index = expr.args
-        place = index.data if index.is_const else self.one(index)
-        return (self._queues(queue).item(self.of(queue), place),)
+        position = index.data if index.is_const else self.one(index)
+        return (self._queues(queue).item(self.of(queue), position),)
 
 
 def _length_compared(expr: Expr) -> Expr | None:
-    """The length of a queue that a comparison compares with a constant, if that is what it does."""
-    for side, other in (expr.args, expr.args[::-1]):
-        if side.op is Op.LENGTH and other.is_const:
+    """Return the ``LENGTH`` operand if ``expr`` compares a queue length with a constant."""
+    for side, bound in (expr.args, expr.args[::-1]):
+        if side.op is Op.LENGTH and bound.is_const:
             return side
     return None
 
 
 def _root_of(expr: Expr) -> tuple[Expr, int]:
-    """The expression below known summands, and their sum."""
+    """Strip constant summands, and return the remaining expression and their sum."""
     offset = 0
     while expr.op is Op.NARROW or (expr.op is Op.ADD and expr.args[1].is_const):
         if expr.op is Op.ADD:
@@ -342,12 +337,12 @@ def _root_of(expr: Expr) -> tuple[Expr, int]:
 
 
 def _is_at_hand(root: Expr) -> bool:
-    """Whether ``above`` needs no value of this root."""
+    """Return whether ``minus`` can read this expression without translating it first."""
     return root.op is Op.CELL or root.op is Op.CONST
 
 
 _FAR = 1 << 62
-"""Numbers are closer to 0 than this; so what is less by such a number still fits into a word."""
+"""A strict bound on the magnitude of all integers, so subtracting a smaller bias cannot overflow."""
 
 _TYPE = {Kind.BOOL: "i1", Kind.INT: "i64", Kind.FIFO: "i64"}
 

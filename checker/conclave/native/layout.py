@@ -1,4 +1,4 @@
-"""Where in the words of a packed state each cell is kept."""
+"""The bit-packed representation of states: the word and bits in which each cell is stored."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True)
 class BitField:
-    """``width`` bits of a word, from bit ``shift`` up; ``is_top`` if nothing is kept above them."""
+    """``width`` bits of a word, starting at bit ``shift``. ``is_top`` means that all higher bits are unused."""
 
     word: int
     shift: int
@@ -27,36 +27,33 @@ class BitField:
 
     @property
     def mask(self) -> int:
-        """``width`` ones."""
         return (1 << self.width) - 1
 
     @property
     def in_place(self) -> int:
-        """The ones where the field lies in its word."""
         return self.mask << self.shift
 
 
 @dataclass(frozen=True)
 class CellPlace:
-    """Where a cell is kept: a scalar, less ``low``, in one field; a queue in a field for each of its parts."""
+    """The location of a cell. A scalar is stored as ``value - low`` in one field, a queue in one field per part."""
 
     fields: tuple[BitField, ...]
     low: int = 0
     shape: QueueShape | None = None
 
     def encode(self, value: Any) -> tuple[int, ...]:
-        """What the fields hold for a value of the cell."""
         return (int(value) - self.low,) if self.shape is None else self.shape.encode(value)
 
     def decode(self, parts: Sequence[int]) -> Any:
-        """The value of the cell, given what its fields hold."""
         return parts[0] + self.low if self.shape is None else self.shape.decode(parts)
 
 
 class Layout:
-    """The packed form of the states of a system: constants take no room, and no field straddles a word.
+    """The packing of a system's states. Constant cells take no space, and no field straddles a word boundary.
 
-    places: by number of cell, where it is kept. words: how many words a state takes, at least one.
+    places: the location of each non-constant cell, by cell number.
+    words: the number of words per state, at least 1.
     """
 
     def __init__(self, system: TransitionSystem) -> None:
@@ -72,34 +69,32 @@ class Layout:
                 fields[item.cell, item.part] = BitField(number, shift, item.width, item is word[-1])
                 shift += item.width
         self._used = [(1 << sum(item.width for item in word)) - 1 for word in words] or [0]
-        nothing = BitField(0, 0, 0)
+        empty_field = BitField(0, 0, 0)
         self.places: dict[int, CellPlace] = {}
         for cell, widths in parts:
-            own = tuple(fields.get((cell.number, k), nothing) for k in range(len(widths)))
+            cell_fields = tuple(fields.get((cell.number, k), empty_field) for k in range(len(widths)))
             if isinstance(cell.leaf, FifoLeaf):
-                self.places[cell.number] = CellPlace(own, shape=QueueShape.of_leaf(cell.leaf))
+                self.places[cell.number] = CellPlace(cell_fields, shape=QueueShape.of_leaf(cell.leaf))
             else:
-                self.places[cell.number] = CellPlace(own, cell.leaf.low)
+                self.places[cell.number] = CellPlace(cell_fields, cell.leaf.low)
 
     @property
     def bits(self) -> int:
-        """Bits of a state that hold anything."""
+        """The number of bits in use per state."""
         return sum(used.bit_length() for used in self._used)
 
     def used(self, word: int) -> int:
-        """The bits of a word that hold anything, as a mask."""
         return self._used[word]
 
     def masks(self, cells: Iterable[int]) -> list[int]:
-        """For each word, the bits in which any of some cells is kept."""
-        found = [0] * self.words
+        """Return, for each word, the mask of the bits that store the given cells."""
+        masks = [0] * self.words
         for number in cells:
             for field in self.places[number].fields:
-                found[field.word] |= field.in_place
-        return found
+                masks[field.word] |= field.in_place
+        return masks
 
     def pack(self, cells: CellState) -> NDArray[np.uint64]:
-        """The words of a state given by the values of all its cells."""
         import numpy as np
 
         words = [0] * self.words
@@ -109,7 +104,7 @@ class Layout:
         return np.array(words, np.uint64)
 
     def unpack(self, words: NDArray[np.uint64]) -> CellState:
-        """The values of all cells of a packed state, constants included."""
+        """Return the values of all cells of a packed state, including constants."""
         values = [int(word) for word in words]
         cells: list[Any] = [None] * len(self.system.cells)
         for number, value in self.system.constants.items():
@@ -120,7 +115,7 @@ class Layout:
 
 
 def widths_of(cell: Cell) -> tuple[int, ...]:
-    """Bits of each part of a cell; 0 for a scalar of a single value."""
+    """Return the width of each part of a cell, which is 0 for a scalar with a single value."""
     if isinstance(cell.leaf, FifoLeaf):
         return QueueShape.of_leaf(cell.leaf).widths
     assert cell.leaf.bits <= WORD

@@ -1,6 +1,6 @@
-"""The function ``lower``, which brings a state with endless numbers to its lowest form in its place.
+"""Emits ``@lower``, which normalizes a state in place by shifting its unbounded counters down.
 
-Links hold few messages as a rule, so loops go through them: code for each of their places would be many times longer.
+Links usually hold few messages, so the code loops over them; unrolling to their capacity would be many times longer.
 """
 
 from __future__ import annotations
@@ -19,48 +19,48 @@ from conclave.native.queues import QueueShape
 from conclave.native.short_circuit import branch
 
 
-def add_lower(module: Module, lowering: Lowering, layout: Layout) -> None:
-    """Write it; it returns ``raises``."""
+def add_lower(module: Module, normalization: Lowering, layout: Layout) -> None:
+    """Add the function to the module. It returns ``normalization.raises``."""
     function = Function(module, "internal fastcc i64 @lower(ptr %state) noinline nounwind")
     translator = NativeTranslator(function, layout)
-    branch(translator, lowering.is_lowest, "stays", "falls")
+    branch(translator, normalization.is_lowest, "stays", "falls")
     function.start("stays")
     function.do("ret i64 0")
     function.start("falls")
-    lowest: Sequence[str] = [translator.one(one) for one in lowering.least]
-    for links in lowering.links:
+    minimums: Sequence[str] = [translator.one(minimum) for minimum in normalization.least]
+    for links in normalization.links:
         for queue in links.queues:
-            lowest = _fold(translator, links, queue, lowest, partial(_lesser, translator, links), ends_at_zero=True)
-    for by, value in zip(lowering.by, lowest, strict=True):
-        translator.at_hand.put(by, (value,))
-    raises = translator.one(lowering.raises)
-    updates = {number: value for number, value in lowering.updates.items() if number in layout.places}
+            minimums = _fold(translator, links, queue, minimums, partial(_lesser, translator, links), ends_at_zero=True)
+    for shift, value in zip(normalization.by, minimums, strict=True):
+        translator.at_hand.put(shift, (value,))
+    raises = translator.one(normalization.raises)
+    updates = {number: value for number, value in normalization.updates.items() if number in layout.places}
     function.branch(function.value(f"icmp eq i64 {raises}, 0"), "forgets", "rises")
     function.start("forgets")
     mark = translator.at_hand.mark()
     _finish(translator, updates, raises)
     translator.at_hand.take_back(mark)
     function.start("rises")
-    for links in lowering.links:
+    for links in normalization.links:
         for queue in links.queues:
             code = _code(translator, queue)
-            lowered = _fold(translator, links, queue, code.empty(), partial(_pushed, translator, links, code))
-            stand_in = updates[queue.data[0]] = Terms().fifo_cell(*queue.data)
-            translator.at_hand.put(stand_in, tuple(lowered))
+            normalized = _fold(translator, links, queue, code.empty(), partial(_pushed, translator, links, code))
+            placeholder = updates[queue.data[0]] = Terms().fifo_cell(*queue.data)
+            translator.at_hand.put(placeholder, tuple(normalized))
     _finish(translator, updates, raises)
     module.add(function)
 
 
-def _lesser(translator: NativeTranslator, links: LinkLowering, so_far: Sequence[str]) -> Sequence[str]:
-    function, found = translator.function, []
-    for least, known in zip(map(translator.one, links.least), so_far, strict=True):
-        is_less = function.value(f"icmp slt i64 {least}, {known}")
-        found.append(function.value(f"select i1 {is_less}, i64 {least}, i64 {known}"))
-    return found
+def _lesser(translator: NativeTranslator, links: LinkLowering, minimums: Sequence[str]) -> Sequence[str]:
+    function, updated = translator.function, []
+    for candidate, minimum in zip(map(translator.one, links.least), minimums, strict=True):
+        is_less = function.value(f"icmp slt i64 {candidate}, {minimum}")
+        updated.append(function.value(f"select i1 {is_less}, i64 {candidate}, i64 {minimum}"))
+    return updated
 
 
-def _pushed(translator: NativeTranslator, links: LinkLowering, code: QueueCode, so_far: Sequence[str]) -> Sequence[str]:
-    return code.push(tuple(so_far), translator.one(links.lowered))
+def _pushed(translator: NativeTranslator, links: LinkLowering, ops: QueueCode, queue: Sequence[str]) -> Sequence[str]:
+    return ops.push(tuple(queue), translator.one(links.lowered))
 
 
 def _code(translator: NativeTranslator, queue: Expr) -> QueueCode:
@@ -71,35 +71,37 @@ def _fold(
     translator: NativeTranslator,
     links: LinkLowering,
     queue: Expr,
-    first: Sequence[str],
-    more: Callable[[Sequence[str]], Sequence[str]],
+    initial: Sequence[str],
+    emit_body: Callable[[Sequence[str]], Sequence[str]],
     ends_at_zero: bool = False,
 ) -> Sequence[str]:
-    """What becomes of some words in a loop over a queue; while ``more`` writes a turn, its message is at hand.
+    """Emit a loop that folds ``emit_body`` over a queue, with ``links.message`` bound to the current element.
 
-    ends_at_zero: nothing changes once all words are 0.
+    ends_at_zero: exit early once all accumulators are 0.
     """
-    function, at_hand, code = translator.function, translator.at_hand, _code(translator, queue)
-    start = (*first, *translator.of(queue))
-    before, head, turn, end = function.block, *(function.new_block(stem) for stem in ("head", "turn", "end"))
-    function.jump(head)
-    function.start(head)
-    now = [function.value(f"phi i64 [ {one}, %{before} ], [ %{turn}.{k}, %{turn} ]") for k, one in enumerate(start)]
-    so_far, rest = now[: len(first)], tuple(now[len(first) :])
-    goes_on = code.is_as_long(rest, 1)
+    function, cache, emitter = translator.function, translator.at_hand, _code(translator, queue)
+    entry_values = (*initial, *translator.of(queue))
+    preheader, header, body, end = function.block, *(function.new_block(stem) for stem in ("head", "turn", "end"))
+    function.jump(header)
+    function.start(header)
+    phis = [
+        function.value(f"phi i64 [ {v}, %{preheader} ], [ %{body}.{k}, %{body} ]") for k, v in enumerate(entry_values)
+    ]
+    accumulators, rest = phis[: len(initial)], tuple(phis[len(initial) :])
+    continues = emitter.is_as_long(rest, 1)
     if ends_at_zero:
-        bits = reduce(lambda one, other: function.value(f"or i64 {one}, {other}"), so_far)
-        goes_on = function.value(f"and i1 {goes_on}, {function.value(f'icmp ne i64 {bits}, 0')}")
-    function.branch(goes_on, turn, end)
-    function.start(turn)
-    mark = at_hand.mark()
-    at_hand.put(links.message, (code.item(rest, 0),))
-    for k, value in enumerate((*more(so_far), *code.pop(rest, filled=True))):
-        function.do(f"%{turn}.{k} = add i64 {value}, 0")
-    at_hand.take_back(mark)
-    function.jump(head)
+        bits = reduce(lambda a, b: function.value(f"or i64 {a}, {b}"), accumulators)
+        continues = function.value(f"and i1 {continues}, {function.value(f'icmp ne i64 {bits}, 0')}")
+    function.branch(continues, body, end)
+    function.start(body)
+    mark = cache.mark()
+    cache.put(links.message, (emitter.item(rest, 0),))
+    for k, value in enumerate((*emit_body(accumulators), *emitter.pop(rest, filled=True))):
+        function.do(f"%{body}.{k} = add i64 {value}, 0")
+    cache.take_back(mark)
+    function.jump(header)
     function.start(end)
-    return so_far
+    return accumulators
 
 
 def _finish(translator: NativeTranslator, updates: Mapping[int, Expr], raises: str) -> None:

@@ -1,8 +1,7 @@
-"""LLVM assembly to machine code in memory.
+"""JIT-compiles LLVM IR, in a background thread or a separate process.
 
-LLVM's passes over the intermediate representation are left out: the assembly is written with care, they take longer
-than the translation to machine code, and gain nothing that could be measured. For the same reason the translation
-itself is LLVM's level 1, not 2 or 3.
+No IR passes run: on the generated IR they cost more than code generation and give no measurable speedup. For the same
+reason, code generation uses at most optimization level 1.
 """
 
 from __future__ import annotations
@@ -20,16 +19,15 @@ from conclave.base.deadline import keep_going
 from conclave.native.kernels.processor import this_processor
 
 QUICK, WELL = 0, 1
-"""LLVM's levels of translation: the second takes about six times as long for code that is about twice as fast."""
+"""Code generation levels. Level 1 takes about six times as long and doubles the speed of the code."""
 
 _LOOK = 0.1
-"""Seconds between two looks at the clock while LLVM is at work."""
 
 
 class MachineCode:
-    """Compiled functions; they may be called by address as long as this object lives.
+    """Compiled functions whose addresses are valid while this object lives.
 
-    They are compiled by a thread of their own, without Python's lock, so that modules can be imported meanwhile.
+    Compilation runs in a thread that releases the GIL, so that it overlaps with imports.
     """
 
     def __init__(self, assembly: str, optimized: bool) -> None:
@@ -44,16 +42,17 @@ class MachineCode:
             engine = binding.create_mcjit_compiler(_module(assembly, machine), machine)
             engine.finalize_object()
             self._engine = engine
-        except BaseException as problem:  # whoever waits is to know
-            self._problem = problem
+        except BaseException as error:  # Re-raised by ``address``.
+            self._problem = error
 
     @property
     def is_being_made(self) -> bool:
-        """Whether LLVM is still at work."""
         return self._thread.is_alive()
 
     def address(self, name: str) -> int:
-        """The address of a function, once it is compiled; raises what went wrong in compiling, ``GaveUp`` if late."""
+        """Wait for compilation and return a function's address. Raises the compiler's error, or ``GaveUp`` at the
+        deadline.
+        """
         while self._thread.is_alive():
             keep_going()
             self._thread.join(_LOOK)
@@ -63,9 +62,9 @@ class MachineCode:
 
 
 class CompiledApart:
-    """Functions that a process of its own compiles well, which can be ended when nobody needs them any more.
+    """Functions compiled with optimization in a separate process, which can be killed if they are not needed.
 
-    LLVM has one lock for all threads of a process: whoever needs it would have to wait for a long compilation.
+    A thread would not do: it would hold LLVM's process-wide lock for the whole compilation.
     """
 
     def __init__(self, assembly: str) -> None:
@@ -78,13 +77,13 @@ class CompiledApart:
                 stdin=source,
                 stdout=self._code,
                 stderr=subprocess.DEVNULL,
-                start_new_session=True,  # Ctrl-C is for the search
+                start_new_session=True,  # Ctrl-C should reach only the search.
             )
         self._engine: Any = None
 
     @property
     def is_ready(self) -> bool:
-        """Whether the functions are there."""
+        """Whether compilation has succeeded. Loads the object file on first success."""
         if self._engine is None and self._process.poll() == 0:
             self._code.seek(0)
             machine = this_processor().compiler(WELL)
@@ -95,22 +94,20 @@ class CompiledApart:
         return self._engine is not None
 
     def address(self, name: str) -> int:
-        """The address of a function that is there."""
+        """Return a function's address. Requires ``is_ready``."""
         return int(self._engine.get_function_address(name))
 
     def wait(self) -> None:
-        """Wait until the process has ended."""
         self._process.wait()
 
     def stop(self) -> None:
-        """End the process, if it has not ended."""
         self._process.kill()
         self._process.wait()
         self._code.close()
 
 
 def write_object() -> None:
-    """Read assembly from standard input, write machine code to standard output: what ``CompiledApart`` has done."""
+    """Compile IR from standard input to an object file on standard output, for ``SubprocessJitModule``."""
     machine = this_processor().compiler(WELL)
     sys.stdout.buffer.write(machine.emit_object(_module(sys.stdin.read(), machine)))
 

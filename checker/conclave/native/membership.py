@@ -1,8 +1,7 @@
-"""Questions of the kind "is any element of this queue such a message?", answered for all elements at once.
+"""Recognizes queue membership tests, so that they can be evaluated on all elements at once.
 
-A model that asks what is in flight becomes a disjunction with a part for every place of the queue: *there is an
-element k, and a field of it equals, or differs from, some value*. Taken together, these are a few operations on
-the words of the queue.
+A test for a message in transit compiles to one disjunct per index k: *element k exists, and one of its fields equals
+(or differs from) a value*. Together these disjuncts need only a few word operations.
 """
 
 from __future__ import annotations
@@ -14,9 +13,9 @@ from conclave.compiler.expr import Expr, Kind, Op, Terms
 
 @dataclass(frozen=True)
 class Question:
-    """Whether an element of ``queue`` has a field, of ``width`` bits from ``shift`` up, with a given value.
+    """A test whether some element of ``queue`` has ``field + offset == value``, or ``!=`` if not ``equal``.
 
-    wanted: the value, more by ``offset``. equal: whether the field is to be equal to it, or to differ.
+    The field is ``width`` bits of the element, starting at bit ``shift``.
     """
 
     queue: Expr
@@ -28,46 +27,46 @@ class Question:
 
 
 def questions(disjunction: Expr) -> tuple[dict[Question, list[int]], list[Expr]]:
-    """What a disjunction asks of queues, with the places that it asks about; and its other parts.
+    """Split a disjunction into queries, each with the indices that it covers, and the remaining disjuncts.
 
-    A question about a single place is not worth it, and is left among the others.
+    A query on a single index gains nothing and stays a plain disjunct.
     """
-    found: dict[Question, list[tuple[int, Expr]]] = {}
+    matches: dict[Question, list[tuple[int, Expr]]] = {}
     rest = []
-    for part in disjunction.args:
-        match = _match(part)
+    for disjunct in disjunction.args:
+        match = _match(disjunct)
         if match is None:
-            rest.append(part)
+            rest.append(disjunct)
         else:
-            found.setdefault(match[0], []).append((match[1], part))
-    asked = {}
-    for question, places in found.items():
-        if len(places) > 1:
-            asked[question] = [place for place, _ in places]
+            matches.setdefault(match[0], []).append((match[1], disjunct))
+    queries = {}
+    for query, members in matches.items():
+        if len(members) > 1:
+            queries[query] = [index for index, _ in members]
         else:
-            rest.append(places[0][1])
-    return asked, rest
+            rest.append(members[0][1])
+    return queries, rest
 
 
-def _match(part: Expr) -> tuple[Question, int] | None:
-    """The question that a part of a disjunction belongs to, and its place."""
-    if part.op is not Op.AND or len(part.args) != 2:
+def _match(disjunct: Expr) -> tuple[Question, int] | None:
+    """Return the query and the index that a disjunct tests, if it has that form."""
+    if disjunct.op is not Op.AND or len(disjunct.args) != 2:
         return None
-    for there_is, test in (part.args, part.args[::-1]):
-        if there_is.op is Op.LT and there_is.args[0].is_const and there_is.args[1].op is Op.LENGTH:
-            queue, place = there_is.args[1].args[0], there_is.args[0].data
+    for exists, test in (disjunct.args, disjunct.args[::-1]):
+        if exists.op is Op.LT and exists.args[0].is_const and exists.args[1].op is Op.LENGTH:
+            queue, index = exists.args[1].args[0], exists.args[0].data
             equal = test.op is not Op.NOT
             comparison = test if equal else test.args[0]
             if comparison.op is Op.EQ and comparison.args[0].kind is Kind.INT:
-                for field, wanted in (comparison.args, comparison.args[::-1]):
-                    question = _ask(field, wanted, equal, queue, place)
-                    if question is not None:
-                        return question, place
+                for field, value in (comparison.args, comparison.args[::-1]):
+                    query = _ask(field, value, equal, queue, index)
+                    if query is not None:
+                        return query, index
     return None
 
 
-def _ask(field: Expr, wanted: Expr, equal: bool, queue: Expr, place: int) -> Question | None:
-    """The question, if ``field`` is one of the element at ``place``."""
+def _ask(field: Expr, value: Expr, equal: bool, queue: Expr, position: int) -> Question | None:
+    """Return the query if ``field`` is a field of the element at ``position``."""
     offset = 0
     while field.op is Op.NARROW or (field.op is Op.ADD and field.args[1].is_const):
         if field.op is Op.ADD:
@@ -81,6 +80,6 @@ def _ask(field: Expr, wanted: Expr, equal: bool, queue: Expr, place: int) -> Que
     if field.op is not Op.ITEM or field.args[0] is not queue or shift + width > bits:
         return None
     index = field.args[1]
-    if not (index.is_const and index.data == place and 0 <= place < capacity):
+    if not (index.is_const and index.data == position and 0 <= position < capacity):
         return None
-    return Question(queue, shift, width, wanted, offset, equal)
+    return Question(queue, shift, width, value, offset, equal)

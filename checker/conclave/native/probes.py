@@ -1,8 +1,8 @@
-"""Probes in the machine code of a search, which keep the first state in which each branch is taken.
+"""Coverage probes in the generated code, which record the first state in which each branch is taken.
 
 A probe evaluates a decision tree (``compiler/branches.py``) to a mask of branches, mostly from conditions that the step
-has computed anyway. Only if one of these branches is still pending does it call ``record``, which copies the state. So
-all reachable states are observed without a second pass over them.
+has already computed. It calls ``record`` to copy the state only if one of these branches is still pending. All
+reachable states are thus observed without a second pass.
 """
 
 from __future__ import annotations
@@ -59,17 +59,17 @@ done:
 """
 
 _RARE = '!{!"branch_weights", i32 1000000, i32 1}'
-"""Keeps the call of ``record``, and the saving of registers around it, out of the usual path."""
+"""Branch weights that keep the call of ``record`` and its register spills off the hot path."""
 
 _MOST_SUBJECTS = 32
 """Maximum number of instances that share a probe; the audit compares all of them in a recorded state."""
 
 Subject = Instance | RuleExecution | Predicate
-"""What takes a branch: a transition, a step that is disabled, or a predicate."""
+"""The owner of a branch: a transition, a disabled step or a predicate."""
 
 
 class Sample(NamedTuple):
-    """The first packed state in which some ``branches`` were taken, by one of the ``subjects``."""
+    """The first packed state in which one of the ``subjects`` took the ``branches``."""
 
     state: NDArray[np.uint64]
     subjects: Sequence[Subject]
@@ -77,7 +77,7 @@ class Sample(NamedTuple):
 
 
 class Probes:
-    """The probes of one module. Call ``finish`` when all have been written."""
+    """The probes of one module. Call ``finish`` after emitting the last one."""
 
     def __init__(self, module: Module, layout: Layout, branches: Branches) -> None:
         self._module, self._layout, self._branches = module, layout, branches
@@ -86,14 +86,14 @@ class Probes:
         self._groups_of_rule: defaultdict[int, list[int]] = defaultdict(list)
 
     def add_observer(self, system: TransitionSystem) -> None:
-        """Plan the probes of transitions, and write ``void observe(state)`` for disabled steps and predicates."""
+        """Plan the probes of transitions, and emit ``void observe(state)`` for disabled steps and predicates."""
         for rule, instances in groupby(enumerate(system.instances), key=lambda numbered: numbered[1].rule):
             self._groups_of_rule[rule] = list(map(self._add_group, self._branches.of_transitions(instances)))
         function = Function(self._module, "internal fastcc void @observe(ptr %state) nounwind")
         translator = NativeTranslator(function, self._layout)
         executions = sorted(enumerate(system.executions), key=lambda numbered: numbered[1].rule)
-        for _, of_rule in groupby(executions, key=lambda numbered: numbered[1].rule):
-            for group in self._branches.of_disabled_steps(of_rule):
+        for _, rule_executions in groupby(executions, key=lambda numbered: numbered[1].rule):
+            for group in self._branches.of_disabled_steps(rule_executions):
                 self._while_pending(translator, group, system.executions)
         for predicate in system.predicates:
             self.add_predicate(translator, predicate)
@@ -101,18 +101,18 @@ class Probes:
         self._module.add(function)
 
     def masks_of(self, translator: NativeTranslator, index: int, rule: int) -> Iterator[tuple[int, str]]:
-        """For each group, the branches that an instance takes; to be written at a place where its guard holds."""
+        """Emit and yield, per group, the mask of branches that an instance takes. Its guard must hold at this point."""
         for number in self._groups_of_rule[rule]:
             if (tree := self._groups[number].trees.get(index)) is not None:
                 yield number, _mask(translator, tree, 0)
 
     def add_predicate(self, translator: NativeTranslator, predicate: Predicate, with_value: bool = False) -> None:
-        """Write the probes of a predicate; ``with_value`` adds one for its two values."""
+        """Emit the probes of a predicate. ``with_value`` also probes its truth value."""
         for group in self._branches.of_predicate(predicate, with_value):
             self._while_pending(translator, group, [predicate])
 
     def add_probe(self, function: Function, group: int, mask: str, subjects: Sequence[Subject]) -> None:
-        """Write a probe, which records the state if ``mask`` has a branch of the group that is still pending."""
+        """Emit a probe that records the state if ``mask`` contains a pending branch of the group."""
         pending = function.value(f"load i64, ptr {_pending(group)}, align 8")
         new = function.value(f"and i64 {pending}, {mask}")
         record, done = function.new_block("record"), function.new_block("done")
@@ -124,7 +124,7 @@ class Probes:
         self._probes.append((self._groups[group], subjects))
 
     def finish(self) -> None:
-        """Write the memory of the probes, and ``recorded`` and ``awaited``, which return its addresses."""
+        """Emit the probes' global arrays and their accessors ``recorded`` and ``awaited``."""
         pending = [(1 << len(group.branches)) - 1 for group in self._groups]
         width = 2 + self._layout.words
         self._module.declare("void @llvm.memcpy.p0.p0.i64(ptr, ptr, i64, i1)")
@@ -139,7 +139,6 @@ class Probes:
         )
 
     def samples(self, records: bytes) -> Iterator[Sample]:
-        """The samples in what ``read_records`` returns."""
         import numpy as np
 
         for record in np.frombuffer(records, np.uint64).reshape(-1, 2 + self._layout.words):
@@ -149,7 +148,7 @@ class Probes:
 
     @contextmanager
     def suspended(self, awaited: int) -> Iterator[None]:
-        """Record nothing while the block runs; ``awaited`` is the address of the function of that name."""
+        """Disable recording temporarily. ``awaited`` is the address of the generated function of that name."""
         address, size = ctypes.CFUNCTYPE(ctypes.c_void_p)(awaited)(), 8 * len(self._groups)
         pending = ctypes.string_at(address, size)
         ctypes.memset(address, 0, size)
@@ -163,7 +162,7 @@ class Probes:
         return len(self._groups) - 1
 
     def _while_pending(self, translator: NativeTranslator, group: BranchGroup, subjects: Sequence[Subject]) -> None:
-        """Write probes that are skipped once all branches of their group have been taken."""
+        """Emit probes that are skipped once all branches of their group have been taken."""
         function, number, indexes = translator.function, self._add_group(group), list(group.trees)
         probes, done, mark = function.new_block("probes"), function.new_block("done"), translator.at_hand.mark()
         pending = function.value(f"load i64, ptr {_pending(number)}, align 8")
@@ -180,7 +179,7 @@ class Probes:
 
 
 def read_records(recorded: int) -> bytes:
-    """What the probes of a module have recorded; ``recorded`` is the address of its function of that name."""
+    """Copy a module's probe records. ``recorded`` is the address of the generated function of that name."""
     address = ctypes.CFUNCTYPE(ctypes.c_void_p)(recorded)()
     return ctypes.string_at(address + 8, 8 * ctypes.c_uint64.from_address(address).value)
 
@@ -190,7 +189,9 @@ def _pending(group: int) -> str:
 
 
 def _mask(translator: NativeTranslator, tree: DecisionTree, inherited: int) -> str:
-    """The value of a tree, with the ``inherited`` bits set. Constants move to the leaves: a decision is one select."""
+    """Emit the value of a tree, ORed with ``inherited``. Constants sink to the leaves, so each decision is one
+    select.
+    """
     function, bits = translator.function, inherited | tree.bits
     mask = None
     for condition in dict.fromkeys(condition for condition, _ in tree.subtrees):

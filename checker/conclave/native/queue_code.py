@@ -1,6 +1,6 @@
-"""Operations on queues as LLVM instructions, on the parts that ``conclave.native.queues`` describes.
+"""Emits LLVM IR for operations on queues in the encoding of ``conclave.native.queues``.
 
-What an operation gives on a full queue or for a place that holds nothing does not matter; it never traps.
+Pushing to a full queue or reading an unused slot gives an arbitrary result but never traps.
 """
 
 from __future__ import annotations
@@ -15,29 +15,26 @@ Parts = tuple[str, ...]
 
 
 class QueueCode:
-    """Writes the operations on queues of one shape into a function."""
+    """Emits operations on queues of one shape. Arguments and results are LLVM values."""
 
-    def __init__(self, function: Function, at_hand: AtHand, shape: QueueShape) -> None:
+    def __init__(self, function: Function, cache: AtHand, shape: QueueShape) -> None:
         self._function = function
-        self._at_hand = at_hand
+        self._at_hand = cache
         self._value = function.value
         self._shape = shape
         self._bits = shape.bits
         self._mask = word((1 << shape.bits) - 1)
 
     def empty(self) -> Parts:
-        """The empty queue."""
         return tuple(word(part) for part in self._shape.encode(()))
 
     def length(self, queue: Parts) -> str:
-        """How many elements there are."""
         if not self._shape.is_short:
             return queue[0]
         marker = self._marker(queue[0])
         return marker if self._bits == 1 else self._value(f"udiv i64 {marker}, {self._bits}")
 
     def length_is(self, queue: Parts, count: int) -> str:
-        """Whether there are just so many elements."""
         if not 0 <= count <= self._shape.capacity:
             return "false"
         if not self._shape.is_short:
@@ -46,172 +43,169 @@ class QueueCode:
         return self._value(f"icmp eq i64 {high}, 1")
 
     def is_shorter(self, queue: Parts, count: int) -> str:
-        """Whether there are fewer elements than ``count``."""
         return self._compare("ult", queue, count, "false", "true")
 
     def is_as_long(self, queue: Parts, count: int) -> str:
-        """Whether there are at least ``count`` elements."""
         return self._compare("uge", queue, count, "true", "false")
 
-    def _compare(self, relation: str, queue: Parts, count: int, if_none: str, if_many: str) -> str:
+    def _compare(self, relation: str, queue: Parts, count: int, if_nonpositive: str, if_over_capacity: str) -> str:
         if count <= 0:
-            return if_none
+            return if_nonpositive
         if count > self._shape.capacity:
-            return if_many
+            return if_over_capacity
         bound = 1 << self._bits * count if self._shape.is_short else count
         return self._value(f"icmp {relation} i64 {queue[0]}, {word(bound)}")
 
     def push(self, queue: Parts, element: str) -> Parts:
-        """The queue with one more element at its tail."""
         if self._shape.is_short:
-            # The marker turns into the element with a new marker above: more by (element + 2^bits - 1) markers.
-            more = self._value(f"add i64 {element}, {self._mask}")
-            more = self._value(f"shl i64 {more}, {self._marker(queue[0])}")
-            return (self._value(f"add i64 {queue[0]}, {more}"),)
+            # Replace the marker by the element and a new marker: add (element + 2^bits - 1) << marker.
+            delta = self._value(f"add i64 {element}, {self._mask}")
+            delta = self._value(f"shl i64 {delta}, {self._marker(queue[0])}")
+            return (self._value(f"add i64 {queue[0]}, {delta}"),)
         length = queue[0]
-        if element == "0":  # which is what unused places hold
+        if element == "0":  # Unused slots already hold 0.
             return (self._value(f"add i64 {length}, 1"), *queue[1:])
-        which, shift = self._locate(length)
+        word_index, shift = self._locate(length)
         placed = self._value(f"shl i64 {element}, {shift}")
-        found = [self._value(f"add i64 {length}, 1")]
+        parts = [self._value(f"add i64 {length}, 1")]
         for k, part in enumerate(queue[1:]):
-            here = self._value(f"icmp eq i64 {which}, {k}")
-            added = self._value(f"select i1 {here}, i64 {placed}, i64 0")
-            found.append(self._value(f"or i64 {part}, {added}"))
-        return tuple(found)
+            is_target = self._value(f"icmp eq i64 {word_index}, {k}")
+            added = self._value(f"select i1 {is_target}, i64 {placed}, i64 0")
+            parts.append(self._value(f"or i64 {part}, {added}"))
+        return tuple(parts)
 
     def prepend(self, queue: Parts, element: str) -> Parts:
-        """The queue with one more element at its head."""
         if self._shape.is_short:
             return (self._above(queue[0], element),)
-        found = [self._value(f"add i64 {queue[0]}, 1")]
-        carried = element
+        parts = [self._value(f"add i64 {queue[0]}, 1")]
+        carry = element
         for part, width in zip(queue[1:], self._shape.widths[1:], strict=True):
-            moved = self._above(part, carried)
-            found.append(self._value(f"and i64 {moved}, {word((1 << width) - 1)}") if width < WORD else moved)
-            carried = self._value(f"lshr i64 {part}, {width - self._bits}")
-        return tuple(found)
+            moved = self._above(part, carry)
+            parts.append(self._value(f"and i64 {moved}, {word((1 << width) - 1)}") if width < WORD else moved)
+            carry = self._value(f"lshr i64 {part}, {width - self._bits}")
+        return tuple(parts)
 
     def pop(self, queue: Parts, filled: bool) -> Parts:
-        """The queue without its head; the empty queue as it is. ``filled``: the queue is known not to be empty."""
+        """Remove the head; an empty queue stays empty. ``is_nonempty`` skips the test for that case."""
         if self._shape.is_short:
             rest = self._below(queue[0])
             if filled:
                 return (rest,)
             is_empty = self._value(f"icmp eq i64 {rest}, 0")
             return (self._value(f"select i1 {is_empty}, i64 1, i64 {rest}"),)
-        some = self._value(f"icmp ne i64 {queue[0]}, 0")
-        one = self._value(f"zext i1 {some} to i64")
-        found = [self._value(f"sub i64 {queue[0]}, {one}")]
+        has_head = self._value(f"icmp ne i64 {queue[0]}, 0")
+        decrement = self._value(f"zext i1 {has_head} to i64")
+        parts = [self._value(f"sub i64 {queue[0]}, {decrement}")]
         for k, part in enumerate(queue[1:], 1):
             moved = self._below(part)
             if k + 1 < len(queue):
                 head = self._value(f"and i64 {queue[k + 1]}, {self._mask}")
                 head = self._shifted("shl", head, self._shape.widths[k] - self._bits)
                 moved = self._value(f"or i64 {moved}, {head}")
-            found.append(moved)
-        return tuple(found)
+            parts.append(moved)
+        return tuple(parts)
 
-    def item(self, queue: Parts, place: int | str) -> str:
-        """The element at a place, from 0, which may be a known number."""
-        if isinstance(place, int):
-            if not 0 <= place < self._shape.capacity:
+    def item(self, queue: Parts, index: int | str) -> str:
+        """Read the element at ``index``, which is a Python integer or an LLVM value."""
+        if isinstance(index, int):
+            if not 0 <= index < self._shape.capacity:
                 return "0"
-            k, offset = (0, place) if self._shape.is_short else divmod(place, self._shape.per_word)
+            k, offset = (0, index) if self._shape.is_short else divmod(index, self._shape.per_word)
             part = queue[0] if self._shape.is_short else queue[1 + k]
             return self._masked(self._shifted("lshr", part, offset * self._bits))
         if self._shape.is_short:
-            shift = self._value(f"mul i64 {place}, {self._bits}")
+            shift = self._value(f"mul i64 {index}, {self._bits}")
             shift = self._value(f"and i64 {shift}, {WORD - 1}")
             return self._masked(self._value(f"lshr i64 {queue[0]}, {shift}"))
-        which, shift = self._locate(place)
-        found = queue[1]
+        word_index, shift = self._locate(index)
+        selected = queue[1]
         for k, part in enumerate(queue[2:], 1):
-            here = self._value(f"icmp eq i64 {which}, {k}")
-            found = self._value(f"select i1 {here}, i64 {part}, i64 {found}")
-        return self._masked(self._value(f"lshr i64 {found}, {shift}"))
+            is_target = self._value(f"icmp eq i64 {word_index}, {k}")
+            selected = self._value(f"select i1 {is_target}, i64 {part}, i64 {selected}")
+        return self._masked(self._value(f"lshr i64 {selected}, {shift}"))
 
-    def any_element(self, queue: Parts, places: Sequence[int], field: tuple[int, int], value: str, equal: bool) -> str:
-        """Whether the ``field`` (shift, width) of an element at one of ``places`` is equal to a value, or differs.
+    def any_element(self, queue: Parts, indices: Sequence[int], field: tuple[int, int], value: str, equal: bool) -> str:
+        """Test whether an element at one of ``indices`` has a ``field`` (shift, width) equal to, or unequal to,
+        ``value``.
 
-        The value must fit into the field.
+        The value must fit in the field.
         """
         if self._shape.is_short:
-            # The lowest hit counts if it lies below the marker. Without a hit, ``lowest`` less 1 is the largest word.
-            hits = self._hits(queue[0], places, field, value, equal)
-            opposite = self._value(f"sub i64 0, {hits}")
-            lowest = self._value(f"and i64 {hits}, {opposite}")
+            # The lowest hit counts if it is below the marker. Without hits, lowest - 1 wraps to the maximum.
+            hits = self._hits(queue[0], indices, field, value, equal)
+            negated = self._value(f"sub i64 0, {hits}")
+            lowest = self._value(f"and i64 {hits}, {negated}")
             below = self._value(f"sub i64 {lowest}, 1")
             half = self._value(f"lshr i64 {queue[0]}, 1")
             return self._value(f"icmp ult i64 {below}, {half}")
-        step = self._shape.per_word
-        # Unused places hold 0, which is no hit if another value is wanted.
-        only_used = value.isdigit() and (value != "0") == equal
-        found = "0"
+        per_word = self._shape.per_word
+        # Unused slots hold 0, so they need no masking if 0 cannot match.
+        skip_masking = value.isdigit() and (value != "0") == equal
+        all_hits = "0"
         for k, part in enumerate(queue[1:]):
-            here = [place - k * step for place in places if place // step == k]
-            if here:
-                hits = self._hits(part, here, field, value, equal)
-                if not only_used:
+            slots = [index - k * per_word for index in indices if index // per_word == k]
+            if slots:
+                hits = self._hits(part, slots, field, value, equal)
+                if not skip_masking:
                     hits = self._value(f"and i64 {hits}, {self._used(queue[0], k)}")
-                found = self._value(f"or i64 {found}, {hits}")
-        return self._value(f"icmp ne i64 {found}, 0")
+                all_hits = self._value(f"or i64 {all_hits}, {hits}")
+        return self._value(f"icmp ne i64 {all_hits}, 0")
 
-    def _hits(self, part: str, places: Sequence[int], field: tuple[int, int], value: str, equal: bool) -> str:
-        """The top bit of each of these places of a word where the field is equal to the value, or differs."""
+    def _hits(self, part: str, slots: Sequence[int], field: tuple[int, int], value: str, equal: bool) -> str:
+        """Compare the given slots of a word in parallel (SWAR), setting the top bit of each slot that matches."""
         shift, width = field
-        ones = sum(1 << self._bits * place for place in places)
+        ones = sum(1 << self._bits * slot for slot in slots)
         tops = ones << self._bits - 1
         if value.isdigit():
-            sample = word((int(value) << shift) * ones)
+            pattern = word((int(value) << shift) * ones)
         else:
-            sample = self._value(f"mul i64 {value}, {word(ones << shift)}")
-        differ = self._value(f"xor i64 {part}, {sample}")
-        differ = self._value(f"and i64 {differ}, {word((((1 << width) - 1) << shift) * ones)}")
-        # Adding all ones below the top bit carries into it if any bit is set there.
+            pattern = self._value(f"mul i64 {value}, {word(ones << shift)}")
+        diff = self._value(f"xor i64 {part}, {pattern}")
+        diff = self._value(f"and i64 {diff}, {word((((1 << width) - 1) << shift) * ones)}")
+        # Adding all ones to the lower bits carries into the top bit if any of them is set.
         low = word(tops - ones)
-        carried = self._value(f"and i64 {differ}, {low}")
+        carried = self._value(f"and i64 {diff}, {low}")
         carried = self._value(f"add i64 {carried}, {low}")
-        carried = self._value(f"or i64 {carried}, {differ}")
+        carried = self._value(f"or i64 {carried}, {diff}")
         hits = self._value(f"and i64 {carried}, {word(tops)}")
         return self._value(f"xor i64 {hits}, {word(tops)}") if equal else hits
 
     def _used(self, length: str, number: int) -> str:
-        """The bits of the places in use of a word of a long queue."""
-        found: str | None = self._at_hand.get(("used", length, number))
-        if found is None:
-            before = number * self._shape.per_word
+        """Return the mask of the occupied slots in word ``number`` of a long queue."""
+        mask: str | None = self._at_hand.get(("used", length, number))
+        if mask is None:
+            first_index = number * self._shape.per_word
             width = self._shape.widths[1 + number]
-            count = self._value(f"sub i64 {length}, {before}")
+            count = self._value(f"sub i64 {length}, {first_index}")
             bits = self._value(f"mul i64 {count}, {self._bits}")
             bits = self._value(f"and i64 {bits}, {WORD - 1}")
-            some = self._value(f"shl i64 1, {bits}")
-            some = self._value(f"sub i64 {some}, 1")
-            is_full = self._value(f"icmp uge i64 {length}, {before + width // self._bits}")
-            some = self._value(f"select i1 {is_full}, i64 {word((1 << width) - 1)}, i64 {some}")
-            is_empty = self._value(f"icmp ule i64 {length}, {before}")
-            found = self._value(f"select i1 {is_empty}, i64 0, i64 {some}")
-            self._at_hand.put(("used", length, number), found)
-        return found
+            ones = self._value(f"shl i64 1, {bits}")
+            ones = self._value(f"sub i64 {ones}, 1")
+            is_full = self._value(f"icmp uge i64 {length}, {first_index + width // self._bits}")
+            ones = self._value(f"select i1 {is_full}, i64 {word((1 << width) - 1)}, i64 {ones}")
+            is_empty = self._value(f"icmp ule i64 {length}, {first_index}")
+            mask = self._value(f"select i1 {is_empty}, i64 0, i64 {ones}")
+            self._at_hand.put(("used", length, number), mask)
+        return mask
 
     def _marker(self, queue: str) -> str:
-        """The place of the highest bit of a word that is not 0."""
+        """Return the bit position of a short queue's marker, its highest set bit."""
         if queue.isdigit():
             return str(int(queue).bit_length() - 1)
-        found: str | None = self._at_hand.get(("marker", queue))
-        if found is None:
+        marker: str | None = self._at_hand.get(("marker", queue))
+        if marker is None:
             self._function.module.declare("i64 @llvm.ctlz.i64(i64, i1)")
             zeros = self._value(f"call i64 @llvm.ctlz.i64(i64 {queue}, i1 false)")
-            place = self._value(f"xor i64 {zeros}, {WORD - 1}")
-            found = self._value(f"and i64 {place}, {WORD - 1}")
-            self._at_hand.put(("marker", queue), found)
-        return found
+            position = self._value(f"xor i64 {zeros}, {WORD - 1}")
+            marker = self._value(f"and i64 {position}, {WORD - 1}")
+            self._at_hand.put(("marker", queue), marker)
+        return marker
 
-    def _locate(self, place: str) -> tuple[str, str]:
-        """The word of a long queue that holds an element, from 0, and the shift there."""
-        which = self._value(f"udiv i64 {place}, {self._shape.per_word}")
-        offset = self._value(f"urem i64 {place}, {self._shape.per_word}")
-        return which, self._value(f"mul i64 {offset}, {self._bits}")
+    def _locate(self, index: str) -> tuple[str, str]:
+        """Return the word index and shift of an element of a long queue."""
+        word_index = self._value(f"udiv i64 {index}, {self._shape.per_word}")
+        offset = self._value(f"urem i64 {index}, {self._shape.per_word}")
+        return word_index, self._value(f"mul i64 {offset}, {self._bits}")
 
     def _above(self, part: str, element: str) -> str:
         moved = self._shifted("shl", part, self._bits)
@@ -220,8 +214,8 @@ class QueueCode:
     def _below(self, part: str) -> str:
         return self._shifted("lshr", part, self._bits)
 
-    def _shifted(self, operation: str, value: str, by: int) -> str:
-        return self._value(f"{operation} i64 {value}, {by}") if by else value
+    def _shifted(self, operation: str, value: str, amount: int) -> str:
+        return self._value(f"{operation} i64 {value}, {amount}") if amount else value
 
     def _masked(self, value: str) -> str:
         return self._value(f"and i64 {value}, {self._mask}")

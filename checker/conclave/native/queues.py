@@ -1,8 +1,8 @@
-"""How a queue is kept in machine words: equal queues are equal words.
+"""The canonical encoding of queues in machine words: equal queues have equal bits.
 
-A *short* queue of elements of ``bits`` bits fits into one word: the elements side by side, the head lowest, and
-above the tail a marker, a single 1. So the word is never 0, the place of its highest bit tells the length, and
-taking the head off is one shift. A *long* queue is its length, and words of whole elements, unused places 0.
+A *short* queue fits into one word: the elements from the head upward, then a marker bit. The word is never 0, its
+highest set bit gives the length, and a pop is one shift. A *long* queue is a length plus words of whole elements, with
+unused slots set to 0.
 """
 
 from __future__ import annotations
@@ -18,19 +18,18 @@ WORD = 64
 
 @dataclass(frozen=True)
 class QueueShape:
-    """A queue of at most ``capacity`` elements of ``bits`` bits each, one bit at least."""
+    """The encoding of a queue of at most ``capacity`` elements of ``bits`` >= 1 bits each."""
 
     bits: int
     capacity: int
 
     @classmethod
     def of(cls, bits: int, capacity: int) -> QueueShape:
-        """The shape for elements that may have no bits at all."""
+        """Return the shape, giving zero-width elements one bit."""
         return cls(max(bits, 1), capacity)
 
     @classmethod
     def of_leaf(cls, leaf: FifoLeaf) -> QueueShape:
-        """The shape for a cell."""
         return cls.of(leaf.bits, leaf.capacity)
 
     @property
@@ -40,12 +39,12 @@ class QueueShape:
 
     @property
     def per_word(self) -> int:
-        """Elements in each word of a long queue, the last word perhaps excepted."""
+        """The number of elements in a full word of a long queue."""
         return WORD // self.bits
 
     @cached_property
     def widths(self) -> tuple[int, ...]:
-        """Bits of each part: the one word of a short queue; the length and the words of a long one."""
+        """The bit width of each part: one word for a short queue; the length and the words for a long one."""
         if self.is_short:
             return (self.bits * self.capacity + 1,)
         full, rest = divmod(self.capacity, self.per_word)
@@ -53,7 +52,7 @@ class QueueShape:
         return (self.capacity.bit_length(), *words)
 
     def encode(self, elements: Sequence[int]) -> tuple[int, ...]:
-        """The parts of a queue, given its elements from the head on."""
+        """Encode the elements, head first, as parts."""
         if self.is_short:
             return (self._row(elements) | 1 << self.bits * len(elements),)
         step = self.per_word
@@ -61,7 +60,6 @@ class QueueShape:
         return (len(elements), *words)
 
     def decode(self, parts: Sequence[int]) -> tuple[int, ...]:
-        """The elements of a queue, given its parts."""
         mask = (1 << self.bits) - 1
         if self.is_short:
             length = (parts[0].bit_length() - 1) // self.bits

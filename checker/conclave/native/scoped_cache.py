@@ -1,4 +1,4 @@
-"""What is at hand at a place of the code being written, taken back where the code does not get."""
+"""A scoped cache of LLVM values, for common subexpression elimination during code generation."""
 
 from __future__ import annotations
 
@@ -7,26 +7,28 @@ from typing import Any
 
 
 class AtHand(dict[Hashable, Any]):
-    """Values by what they are the value of, none of them None. All that was put since a mark can be taken back."""
+    """Maps keys to the values, never None, that are available at the insertion point.
+
+    Leaving a conditional block rolls the cache back, because the block's values do not dominate later code.
+    """
 
     def __init__(self) -> None:
         super().__init__()
         self._undo: list[tuple[Hashable, Any]] = []
 
     def put(self, key: Hashable, value: Any) -> None:
-        """Note a value; one that is noted already is hidden until this one is taken back."""
+        """Add an entry, shadowing any previous one until it is rolled back."""
         self._undo.append((key, self.get(key)))
         self[key] = value
 
     def mark(self) -> int:
-        """A mark for ``take_back``."""
+        """Return a checkpoint for ``rollback``."""
         return len(self._undo)
 
     def take_back(self, mark: int) -> None:
-        """Forget what was put since the mark."""
         while len(self._undo) > mark:
-            key, before = self._undo.pop()
-            if before is None:
+            key, shadowed = self._undo.pop()
+            if shadowed is None:
                 del self[key]
             else:
-                self[key] = before
+                self[key] = shadowed

@@ -1,4 +1,4 @@
-"""Large conditions, evaluated only as far as it takes to tell them."""
+"""Emits short-circuit evaluation for large conjunctions and disjunctions."""
 
 from __future__ import annotations
 
@@ -8,33 +8,33 @@ from conclave.compiler.expr import Expr, Op, all_below
 from conclave.native.expressions import NativeTranslator
 
 SMALL = 24
-"""Expressions that cost less than a branch that is often mispredicted."""
+"""Evaluating this many expression nodes is cheaper than an unpredictable branch."""
 DEEPEST = 3
-"""Levels of junctions that get branches; what their parts share is written once for each."""
+"""Nesting depth up to which branches are used. Shared subexpressions are duplicated in each branch."""
 
 
 def lazily(translator: NativeTranslator, condition: Expr) -> str:
-    """The value of a condition."""
+    """Evaluate a condition with branches and return its value as a phi."""
     function = translator.function
-    yes, no, after = (function.new_block(stem) for stem in ("yes", "no", "told"))
-    branch(translator, condition, yes, no)
-    for block in (yes, no):
+    if_true, if_false, merge = (function.new_block(stem) for stem in ("yes", "no", "told"))
+    branch(translator, condition, if_true, if_false)
+    for block in (if_true, if_false):
         function.start(block)
-        function.jump(after)
-    function.start(after)
-    return function.value(f"phi i1 [ true, %{yes} ], [ false, %{no} ]")
+        function.jump(merge)
+    function.start(merge)
+    return function.value(f"phi i1 [ true, %{if_true} ], [ false, %{if_false} ]")
 
 
-def branch(translator: NativeTranslator, condition: Expr, yes: str, no: str, depth: int = DEEPEST) -> None:
-    """End the block: go on to ``yes`` or to ``no``. Nothing more is at hand afterwards."""
+def branch(translator: NativeTranslator, condition: Expr, if_true: str, if_false: str, depth: int = DEEPEST) -> None:
+    """Terminate the current basic block with a branch on ``condition``. The value cache is left unchanged."""
     function, mark = translator.function, translator.at_hand.mark()
     if not depth or not _is_large(condition):
-        function.branch(translator.one(condition), yes, no)
+        function.branch(translator.one(condition), if_true, if_false)
     else:
         is_and = condition.op is Op.AND
         for group in _groups(condition.args):
-            more = function.new_block("more")
-            targets = (more, no) if is_and else (yes, more)
+            next_block = function.new_block("more")
+            targets = (next_block, if_false) if is_and else (if_true, next_block)
             if len(group) == 1 and depth > 1 and _is_large(group[0]):
                 branch(translator, group[0], *targets, depth - 1)
             else:
@@ -42,8 +42,8 @@ def branch(translator: NativeTranslator, condition: Expr, yes: str, no: str, dep
                 for part in group[1:]:
                     value = function.value(f"{'and' if is_and else 'or'} i1 {value}, {translator.one(part)}")
                 function.branch(value, *targets)
-            function.start(more)
-        function.jump(yes if is_and else no)
+            function.start(next_block)
+        function.jump(if_true if is_and else if_false)
     translator.at_hand.take_back(mark)
 
 
@@ -52,9 +52,9 @@ def _is_large(condition: Expr) -> bool:
 
 
 def _groups(parts: Sequence[Expr]) -> Iterator[list[Expr]]:
-    """The parts, cheap ones first, as many at a time as are small together."""
+    """Batch the operands, cheapest first, into groups that are small enough to evaluate eagerly."""
     group: list[Expr] = []
-    for part in sorted(parts, key=lambda one: len(all_below([one]))):
+    for part in sorted(parts, key=lambda operand: len(all_below([operand]))):
         if group and len(all_below([*group, part])) > SMALL:
             yield group
             group = []

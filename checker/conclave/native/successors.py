@@ -1,4 +1,4 @@
-"""The steps of one state, for those who walk through a model in Python and do not search it."""
+"""Calls the native successor function on a single state, for Python code that steps through a model."""
 
 from __future__ import annotations
 
@@ -13,11 +13,12 @@ _STEP = ctypes.CFUNCTYPE(ctypes.c_int64, *[ctypes.c_void_p] * 3, ctypes.c_uint64
 
 
 def successors(step: int, state: Words, fanout: int, kinds: int) -> tuple[Words, NDArray[np.uint32]] | None:
-    """Where the steps of a packed state lead, and their labels; None if the model is at fault there.
+    """Return the successors of a packed state and their labels, or None on a model error.
 
-    step, kinds: the addresses of the function that ``add_step`` writes, and of what it knows of each label.
+    step: the address of the function that ``add_step`` emits.
+    kinds: the address of its ``kinds`` array.
     """
     states = np.empty((fanout + 1, state.size), np.uint64)
     labels = np.empty(fanout + 1, np.uint32)
-    made = _STEP(step)(state.ctypes.data, states.ctypes.data, labels.ctypes.data, 0, kinds)
-    return None if made < 0 else (states[:made], labels[:made])
+    count = _STEP(step)(state.ctypes.data, states.ctypes.data, labels.ctypes.data, 0, kinds)
+    return None if count < 0 else (states[:count], labels[:count])

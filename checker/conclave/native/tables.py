@@ -1,7 +1,7 @@
-"""Live tables in machine code: a hash table that all threads read without a lock. A miss calls Python, which fills it.
+"""Native access to live tables: an open-addressing hash table with lock-free reads, filled by Python on a miss.
 
-A slot is written once. Python stores its key, and the address of a larger array, through ``publish``, a store with
-release order, which the readers' acquiring loads pair with: so this is right on processors with a weak memory order.
+Slots are written once. Python writes keys and the address of a resized array through ``publish``, a release store that
+pairs with the readers' acquire loads, so the table is correct under weak memory models.
 """
 
 from __future__ import annotations
@@ -14,7 +14,7 @@ from conclave.native.assembly import Function
 
 _SPREAD, _SHIFT = 0x1E3779B97F4A7C15, 34
 _OFFSET = 2
-"""Added to keys, which start at -1: 0 is an empty slot."""
+"""Added to keys, which start at -1, because 0 marks an empty slot."""
 
 _Miss = ctypes.CFUNCTYPE(None, ctypes.c_int64, ctypes.c_void_p)
 _Publish = ctypes.CFUNCTYPE(None, ctypes.c_void_p, ctypes.c_int64)
@@ -56,36 +56,38 @@ miss:
 
 
 class HashedColumn:
-    """The words of a column that machine code has asked for. An array is a mask, then pairs of a key and a word."""
+    """A cache of the column entries that native code has requested. Each array is a mask followed by (key, word)
+    pairs.
+    """
 
     def __init__(self, column: Column) -> None:
         self._column = column
         self._words: dict[int, int] = {}
-        self._arrays = [_empty(1 << 12)]  # all are kept: a thread may still read an old one
+        self._arrays = [_empty(1 << 12)]  # A thread may still be reading an old array.
         self.current = ctypes.c_int64(ctypes.addressof(self._arrays[0]))
         self.callback = _Miss(self.miss)
 
     def miss(self, key: int, address: int) -> None:
-        """Add the word of a key; machine code then looks again, also if Ctrl-C has ended this. address: of publish."""
+        """Insert a key's entry. ``address`` points to ``publish``. Native code retries afterward, even after Ctrl-C."""
         with PYTHON:
             publish, array = _Publish(address), self._arrays[-1]
             self._words[key] = self._column.word(key)
             self._put(array, key, publish)
             if 16 * len(self._words) > len(array):
                 array = _empty(4 * (len(array) - 2))
-                for one in self._words:
-                    self._put(array, one, publish)
+                for cached_key in self._words:
+                    self._put(array, cached_key, publish)
                 self._arrays.append(array)
             publish(ctypes.addressof(self.current), ctypes.addressof(array))
 
     def _put(self, array: ctypes.Array[ctypes.c_int64], key: int, publish: Callable[[int, int], None]) -> None:
-        at = (key + _OFFSET) * _SPREAD % 2**64 >> _SHIFT & array[0]
-        while array[at + 2]:
-            if array[at + 2] == key + _OFFSET:  # another thread has missed it, too
+        index = (key + _OFFSET) * _SPREAD % 2**64 >> _SHIFT & array[0]
+        while array[index + 2]:
+            if array[index + 2] == key + _OFFSET:  # Another thread missed the same key.
                 return
-            at = at + 2 & array[0]
-        array[at + 3] = self._words[key]
-        publish(ctypes.addressof(array) + 8 * (at + 2), key + _OFFSET)
+            index = index + 2 & array[0]
+        array[index + 3] = self._words[key]
+        publish(ctypes.addressof(array) + 8 * (index + 2), key + _OFFSET)
 
 
 def _empty(size: int) -> ctypes.Array[ctypes.c_int64]:
@@ -93,7 +95,7 @@ def _empty(size: int) -> ctypes.Array[ctypes.c_int64]:
 
 
 def entry(function: Function, column: Column, key: str) -> str:
-    """The value of the word of a key. The code holds addresses of this process, good as long as the column lives."""
+    """Emit a lookup in a column. The code embeds addresses that are valid in this process while the column lives."""
     with PYTHON:
         hashed = column.native = column.native or HashedColumn(column)
     function.module.define(_PROBE)

@@ -1,4 +1,4 @@
-"""What a test says that fails: what does not hold, and the sequence diagram of the run that shows it."""
+"""Failure messages for tests: the violated properties and sequence diagrams of their counterexamples."""
 
 from __future__ import annotations
 
@@ -16,29 +16,30 @@ WIDTH = 100
 
 
 def failure_text(run: Run) -> str:
-    """All verdicts of a run that are not as one wishes; a run that refutes several properties is drawn once."""
-    return "\n\n".join([run.title, *_stories(one for one in run.verdicts if one.outcome is not Outcome.HOLDS)])
+    """Describe every property that does not hold. A counterexample shared by several properties is drawn once."""
+    return "\n\n".join(
+        [run.title, *_stories(verdict for verdict in run.verdicts if verdict.outcome is not Outcome.HOLDS)]
+    )
 
 
 def difference_text(checked: Checked) -> str:
-    """All that differs from what a suite expects, and the runs that nobody expected."""
+    """Describe how a result differs from the suite's expectations, with the unexpected counterexamples."""
     if checked.run is None:
         return checked.mistake
-    differ = {difference.what.removeprefix("counterexample to ") for difference in checked.differences}
-    shown = [one for one in checked.run.verdicts if one.property in differ and one.trace is not None]
-    told = retold(replace(checked.run, verdicts=tuple(shown)))
-    lines = "\n".join([told.title, *map(str, checked.differences)])
-    return "\n\n".join([lines, *_stories(told.verdicts)])
+    differing = {difference.what.removeprefix("counterexample to ") for difference in checked.differences}
+    shown = [verdict for verdict in checked.run.verdicts if verdict.property in differing and verdict.trace is not None]
+    explained = retold(replace(checked.run, verdicts=tuple(shown)))
+    lines = "\n".join([explained.title, *map(str, checked.differences)])
+    return "\n\n".join([lines, *_stories(explained.verdicts)])
 
 
 def _stories(verdicts: Iterable[Verdict]) -> Iterator[str]:
-    """What is said of each verdict, and the diagram of its run."""
-    drawn: dict[tuple[str, ...], str] = {}
+    seen: dict[tuple[str, ...], str] = {}
     for verdict in verdicts:
         yield f"{verdict.property}: {verdict.outcome.value}\n{verdict.reason}\n{verdict.why}".rstrip()
         if verdict.trace is not None:
-            same = drawn.setdefault((str(verdict.trace.initial), *verdict.trace.names), verdict.property)
+            owner = seen.setdefault((str(verdict.trace.initial), *verdict.trace.names), verdict.property)
             picture = diagram_text(replace(verdict.trace, remark=""), WIDTH)
-            if has_tables(verdict.trace.model):  # what actors hold, print and raise is in the list alone
+            if has_tables(verdict.trace.model):  # The diagram omits the state, output and exceptions of actors.
                 picture = f"{trace_text(verdict.trace, WIDTH)}\n\n{picture}"
-            yield picture if same == verdict.property else f"(the same run as for {same})"
+            yield picture if owner == verdict.property else f"(the same run as for {owner})"

@@ -1,4 +1,4 @@
-"""What a change of a model does, for a terminal and for a pull request."""
+"""Formats the differences between two versions of a model, for a terminal or a pull request."""
 
 from __future__ import annotations
 
@@ -21,62 +21,61 @@ WIDTH = 100
 
 
 def change_text(change: VersionChange) -> str:
-    """A configuration: in a line if nothing that is seen has changed, otherwise what has."""
+    """Describe the changes in one configuration, in a single line if none is observable."""
     if change.is_none:
         return f"  same  {change.title}"
-    word = "unknown" if change.is_unknown else "CHANGED"
-    return "\n".join([f"\n  {word}  {change.title}", *_parts(change)])
+    status = "unknown" if change.is_unknown else "CHANGED"
+    return "\n".join([f"\n  {status}  {change.title}", *_parts(change)])
 
 
-def not_compared_text(one: NotCompared) -> str:
-    """A model of which there are no two versions to compare, and why."""
-    return f"  {one.fate.value}  {one.name}" + (f"\n{indent(one.why, '    ')}" if one.why else "")
+def not_compared_text(skipped: NotCompared) -> str:
+    return f"  {skipped.fate.value}  {skipped.name}" + (f"\n{indent(skipped.why, '    ')}" if skipped.why else "")
 
 
-def change_markdown(changes: Sequence[VersionChange], others: Sequence[NotCompared] = ()) -> str:
-    """All configurations, those that have changed with diagrams; and the models that were not compared."""
-    changed = [one for one in changes if not one.is_none]
-    same, unknown = len(changes) - len(changed), sum(one.is_unknown for one in changes)
+def change_markdown(changes: Sequence[VersionChange], skipped: Sequence[NotCompared] = ()) -> str:
+    """Return a Markdown report of the changed configurations, with diagrams, and of the skipped models."""
+    changed = [change for change in changes if not change.is_none]
+    unchanged, unknown = len(changes) - len(changed), sum(change.is_unknown for change in changes)
     if changed:
         title = f"{len(changed) - unknown} of {len(changes)} configurations have changed"
     else:
-        title = "No configuration that was compared has changed" if others else "Nothing has changed"
+        title = "No configuration that was compared has changed" if skipped else "Nothing has changed"
     parts = [f"**{title}{f', {unknown} are unknown' if unknown else ''}**"]
-    if others:
-        parts.append(fenced("\n".join(map(not_compared_text, others))))
-    for one in changed:
-        text = fenced("\n".join(_parts(one)))
-        parts.append(f"<details><summary>{html.escape(one.title)}</summary>\n\n{text}\n\n</details>")
-    if same and changed:
-        parts.append(f"{same} are the same.")
+    if skipped:
+        parts.append(fenced("\n".join(map(not_compared_text, skipped))))
+    for change in changed:
+        text = fenced("\n".join(_parts(change)))
+        parts.append(f"<details><summary>{html.escape(change.title)}</summary>\n\n{text}\n\n</details>")
+    if unchanged and changed:
+        parts.append(f"{unchanged} are the same.")
     return "\n\n".join(parts) + "\n"
 
 
 def _parts(change: VersionChange) -> Iterator[str]:
     for name, before, after in change.verdicts():
         yield f"    {name}: {_words(before)} → {_words(after)}"
-    for what, old, new in change.costs():
+    for cost, old, new in change.costs():
         if old != new:
-            yield f"    {what}: {old} → {new}"
-    found = change.difference
-    if found.unknown:
-        yield f"    whether each can do all that the other can is unknown: {found.unknown}"
-    for parting, which, in_tree in ((found.only_old, "old", change.in_old), (found.only_new, "new", change.in_new)):
-        if parting is not None:
-            run = "the run below, at whose end" if len(parting.trace) else "an initial state that differs:"
-            yield f"\n  Possible only in the {which} version: {run} {parting.last}"
-            yield _drawn(parting.trace, in_tree)
-    broken: dict[str, list[str]] = {}
+            yield f"    {cost}: {old} → {new}"
+    diff = change.difference
+    if diff.unknown:
+        yield f"    whether each can do all that the other can is unknown: {diff.unknown}"
+    for split, side, in_tree in ((diff.only_old, "old", change.in_old), (diff.only_new, "new", change.in_new)):
+        if split is not None:
+            run = "the run below, at whose end" if len(split.trace) else "an initial state that differs:"
+            yield f"\n  Possible only in the {side} version: {run} {split.last}"
+            yield _drawn(split.trace, in_tree)
+    violations: dict[str, list[str]] = {}
     for name, before, after in change.verdicts():
         if after is not None and after.trace is not None and (before is None or before.outcome is Outcome.HOLDS):
-            broken.setdefault(_drawn(after.trace, change.in_new), []).append(name)
-    for drawn, names in broken.items():
+            violations.setdefault(_drawn(after.trace, change.in_new), []).append(name)
+    for diagram, names in violations.items():
         yield f"\n  {listed(names)} {'is' if len(names) == 1 else 'are'} violated in the new version:"
-        yield drawn
+        yield diagram
 
 
 def _drawn(trace: Trace, in_tree: Tree) -> str:
-    with in_tree():  # a diagram asks the model who leads
+    with in_tree():  # Drawing queries the model for its leaders.
         return diagram_text(replace(trace, remark=""), WIDTH)
 
 

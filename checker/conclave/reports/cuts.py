@@ -1,4 +1,4 @@
-"""Who is cut off from whom in a run, and while it lasts: partitions, links that fail, links that never work."""
+"""Finds the intervals of a trace in which nodes cannot reach each other: partitions and failed links."""
 
 from __future__ import annotations
 
@@ -14,15 +14,13 @@ from conclave.runs.trace import Trace
 from conclave.runs.words import short_node_name
 
 _SHORTEST = 12
-"""So many letters at least has a line that says who is cut off from whom."""
 
 
 @dataclass(frozen=True)
 class Cut:
-    """The same nodes do not reach each other in the states from ``first`` to ``last`` (numbered from 0).
+    """A loss of connectivity that is constant from state ``first`` to state ``last``, inclusive.
 
-    words: ``0 | 1, 2`` for a network in parts, ``0–2`` for two nodes that do not reach each other, ``0→2`` if nothing
-    gets from 0 to 2.
+    label: ``0 | 1, 2`` for a partition, ``0–2`` for a link that is down in both directions, ``0→2`` for one direction.
     """
 
     words: str
@@ -31,60 +29,62 @@ class Cut:
 
 
 def cuts_of(trace: Trace) -> tuple[Cut, ...]:
-    """Every cut of a run, in order; none where the model does not say who reaches whom."""
+    """Return the spans in order, or none if the model does not define ``reaches``."""
     if not hasattr(type(trace.model), "reaches"):
         return ()
-    found: list[Cut] = []
+    spans: list[Cut] = []
     for number, state in enumerate(trace.states):
-        words = _words(trace, state)
-        if found and found[-1].last == number - 1 and found[-1].words == words:
-            found[-1] = Cut(words, found[-1].first, number)
-        elif words:
-            found.append(Cut(words, number, number))
-    return tuple(found)
+        label = _words(trace, state)
+        if spans and spans[-1].last == number - 1 and spans[-1].words == label:
+            spans[-1] = Cut(label, spans[-1].first, number)
+        elif label:
+            spans.append(Cut(label, number, number))
+    return tuple(spans)
 
 
-def in_lines(cuts: tuple[Cut, ...], widest: int, most: int = 1) -> dict[Cut, list[str]]:
-    """The words of each cut, in lines as short as can be with ``most`` lines for every state that it lasts."""
-    told: dict[Cut, list[str]] = {}
-    for width in range(widest, _SHORTEST - 1, -1):
-        wrapped = {one: textwrap.wrap(one.words, width, break_long_words=False) for one in cuts}
-        if told and any(len(lines) > most * (one.last - one.first + 1) for one, lines in wrapped.items()):
+def in_lines(spans: tuple[Cut, ...], max_width: int, most: int = 1) -> dict[Cut, list[str]]:
+    """Wrap the labels as narrowly as possible, using at most ``lines_per_state`` lines for each state of a span."""
+    narrowest: dict[Cut, list[str]] = {}
+    for width in range(max_width, _SHORTEST - 1, -1):
+        wrapped = {span: textwrap.wrap(span.words, width, break_long_words=False) for span in spans}
+        if narrowest and any(len(lines) > most * (span.last - span.first + 1) for span, lines in wrapped.items()):
             break
-        told = wrapped
-    return told
+        narrowest = wrapped
+    return narrowest
 
 
 def told_by_cuts(model: Model) -> frozenset[str]:
-    """The variables that say no more than the cuts."""
+    """Return the variables whose information the partition labels already show."""
     return frozenset(("broken", "broken_for_good", "cut_for_good")) if isinstance(model, Partitions) else frozenset()
 
 
 def _words(trace: Trace, state: State) -> str:
     nodes = trace.nodes
-    lost = {(i, j) for i in nodes for j in nodes if i != j and ask(trace, state, "reaches", i, j) is False}
-    if not lost:
+    unreachable = {(i, j) for i in nodes for j in nodes if i != j and ask(trace, state, "reaches", i, j) is False}
+    if not unreachable:
         return ""
     names = {node: short_node_name(trace.model, node) for node in nodes}
-    parts = _parts(nodes, lost)
-    if len(lost) == sum(len(one) * (len(nodes) - len(one)) for one in parts):
-        return " | ".join(", ".join(names[node] for node in part) for part in parts)
-    told = []
+    groups = _parts(nodes, unreachable)
+    if len(unreachable) == sum(len(group) * (len(nodes) - len(group)) for group in groups):
+        return " | ".join(", ".join(names[node] for node in group) for group in groups)
+    links = []
     for i, j in combinations(nodes, 2):
-        if (i, j) in lost and (j, i) in lost:
-            told.append(f"{names[i]}–{names[j]}")
-        elif (i, j) in lost:
-            told.append(f"{names[i]}→{names[j]}")
-        elif (j, i) in lost:
-            told.append(f"{names[j]}→{names[i]}")
-    return ", ".join(told)
+        if (i, j) in unreachable and (j, i) in unreachable:
+            links.append(f"{names[i]}–{names[j]}")
+        elif (i, j) in unreachable:
+            links.append(f"{names[i]}→{names[j]}")
+        elif (j, i) in unreachable:
+            links.append(f"{names[j]}→{names[i]}")
+    return ", ".join(links)
 
 
-def _parts(nodes: tuple[Plain, ...], lost: set[tuple[Plain, Plain]]) -> list[list[Plain]]:
-    """The nodes in groups: who hears anything from somebody of a group belongs to it."""
-    parts: list[list[Plain]] = []
+def _parts(nodes: tuple[Plain, ...], cut: set[tuple[Plain, Plain]]) -> list[list[Plain]]:
+    """Return the weakly connected components of the network."""
+    groups: list[list[Plain]] = []
     for node in nodes:
-        near = [part for part in parts if any((node, other) not in lost or (other, node) not in lost for other in part)]
-        joined = sorted([node, *(other for part in near for other in part)], key=nodes.index)
-        parts = [part for part in parts if part not in near] + [joined]
-    return sorted(parts, key=lambda part: nodes.index(part[0]))
+        linked = [
+            group for group in groups if any((node, peer) not in cut or (peer, node) not in cut for peer in group)
+        ]
+        joined = sorted([node, *(peer for group in linked for peer in group)], key=nodes.index)
+        groups = [group for group in groups if group not in linked] + [joined]
+    return sorted(groups, key=lambda group: nodes.index(group[0]))

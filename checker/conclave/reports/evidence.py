@@ -1,4 +1,4 @@
-"""The evidence for one verdict as a section of a page: for a run, its diagram and what the player tells beside it."""
+"""The HTML section with the evidence for one verdict: its reason and, for a trace, a step-by-step player."""
 
 from __future__ import annotations
 
@@ -15,30 +15,31 @@ from conclave.runs.verdict import Outcome, Verdict
 from conclave.runs.words import aside_words, doc_words, loop_words, place_words
 
 _FEWEST_FOLDED = 2
-"""Fewer steps than this are not worth a switch that folds them."""
 _LONG = 16
-"""Runs with more steps are folded when the page opens, if some steps have no part in what they show."""
+"""Longer traces start out folded if they have irrelevant steps."""
 
 
-def mark(of: Verdict | Outcome, href: str | None = None, expected: bool = False, title: str | None = None) -> Markup:
-    """The outcome as a small badge, a link where there is evidence. What is expected is no alarm, whatever it is."""
-    outcome, is_vacuous = (of.outcome, bool(of.vacuous)) if isinstance(of, Verdict) else (of, False)
+def mark(
+    verdict: Verdict | Outcome, href: str | None = None, expected: bool = False, title: str | None = None
+) -> Markup:
+    """Return a badge for the outcome. An ``expected`` outcome is never styled as an alarm."""
+    outcome, is_vacuous = (verdict.outcome, bool(verdict.vacuous)) if isinstance(verdict, Verdict) else (verdict, False)
     style = f"mark {outcome.value.replace(' ', '-')}{' expected' * expected}{' vacuous' * is_vacuous}"
-    words = outcome.marked + ", but vacuously" * is_vacuous
-    return element("a" if href else "span", words, class_=style, href=href, title=title)
+    text = outcome.marked + ", but vacuously" * is_vacuous
+    return element("a" if href else "span", text, class_=style, href=href, title=title)
 
 
-def chip(verdict: Verdict, identity: str) -> Markup:
-    """A property with the sign of its outcome, which leads to the evidence."""
+def chip(verdict: Verdict, section_id: str) -> Markup:
+    """Return a link to the evidence, labeled with the property and the symbol of its outcome."""
     style = f"mark {verdict.outcome.value.replace(' ', '-')}{' vacuous' if verdict.vacuous else ''}"
-    words = f"{verdict.outcome.sign} {verdict.property}{' (vacuously)' if verdict.vacuous else ''}"
+    text = f"{verdict.outcome.sign} {verdict.property}{' (vacuously)' if verdict.vacuous else ''}"
     title = verdict.outcome.value + (f", but vacuously: {verdict.vacuous}" if verdict.vacuous else "")
-    return element("a", words, class_=style, href=f"#{identity}", title=title, data_evidence=identity)
+    return element("a", text, class_=style, href=f"#{section_id}", title=title, data_evidence=section_id)
 
 
 def evidence_section(
     verdict: Verdict,
-    identity: str,
+    section_id: str,
     *,
     first: bool = False,
     heading: str = "",
@@ -46,17 +47,19 @@ def evidence_section(
     bundle: str | None = None,
     explorer: Explorer | None = None,
 ) -> Markup:
-    """The section about a verdict, with the id ``identity``.
+    """Return the section for a verdict.
 
-    first: it is in view when the page opens. expected: see ``mark``. bundle: the id of an element that holds what it
-    says, from which the page takes it when it is seen. explorer: how to leave the run that it shows.
+    first: whether the section is visible when the page opens.
+    expected: see ``outcome_badge``.
+    bundle: the id of an element from which the page loads the body on first view.
+    explorer: lets the reader branch off from the trace.
     """
     return element(
         "section",
         element("h2", heading or verdict.property, " ", mark(verdict, expected=expected)),
-        evidence_body(verdict, identity, explorer) if bundle is None else "",
+        evidence_body(verdict, section_id, explorer) if bundle is None else "",
         class_="evidence",
-        id=identity,
+        id=section_id,
         data_first=first,
         data_bundle=bundle,
     )
@@ -64,22 +67,23 @@ def evidence_section(
 
 def evidence_body(
     verdict: Verdict,
-    identity: str,
+    section_id: str,
     explorer: Explorer | None = None,
     extra: Markup = NOTHING,
     same_run: tuple[str, str] | None = None,
 ) -> Markup:
-    """What there is to say about a verdict.
+    """Return the body of a verdict's section.
 
-    extra: what to say besides. same_run: where the same run is drawn already: the id of that section, and its property.
+    extra: markup to insert after the reason.
+    same_run: the id and property of a section that already draws this trace.
     """
     position = element("p", element("code", place_words(verdict.position)), class_="muted") if verdict.position else ""
-    shown: Markup = NOTHING
+    trace_view: Markup = NOTHING
     if verdict.trace is not None and same_run is not None:
         link = element("a", same_run[1], href=f"#{same_run[0]}")
-        shown = element("p", "The run is the same as for ", link, ".")
+        trace_view = element("p", "The run is the same as for ", link, ".")
     elif verdict.trace is not None:
-        shown = player(verdict.trace, f"{identity}-data", ending(verdict), explorer)
+        trace_view = player(verdict.trace, f"{section_id}-data", ending(verdict), explorer)
     return join(
         [
             paragraph(doc_words(verdict.doc), "muted"),
@@ -89,14 +93,14 @@ def evidence_body(
             position if verdict.trace is None else "",
             paragraph(f"It holds vacuously: {verdict.vacuous}" if verdict.vacuous else ""),
             paragraph(f"Certificate: {verdict.certificate}" if verdict.certificate else ""),
-            shown,
+            trace_view,
             paragraph(f"Checked: {verdict.scope} ({verdict.engine})" if verdict.scope else "", "muted"),
         ]
     )
 
 
 def ending(verdict: Verdict) -> str:
-    """What is written under the last step of the run that a verdict shows."""
+    """Return the caption under the last step of the verdict's trace."""
     trace = verdict.trace
     if trace is None:
         return ""
@@ -109,17 +113,17 @@ def ending(verdict: Verdict) -> str:
     return f"✗ {verdict.property} violated here" if verdict.outcome is Outcome.VIOLATED else ""
 
 
-def player(trace: Trace, data: str, words: str, explorer: Explorer | None = None) -> Markup:
-    """Diagram and panel of a run; ``data`` is the id of the element that holds its data."""
+def player(trace: Trace, data_id: str, caption: str, explorer: Explorer | None = None) -> Markup:
+    """Return the diagram and state panel of a trace. The trace's JSON is embedded under the id ``data_id``."""
     flow = flow_of(trace)
-    bad = words.startswith("✗")
+    is_violation = caption.startswith("✗")
     idle = idle_steps(flow) | trace.aside
     can_fold = len(idle) >= _FEWEST_FOLDED
     is_folded = can_fold and bool(trace.aside) and len(trace) > _LONG
     pictures = []
     for folded, name in [(frozenset[int](), "whole"), (idle, "short")][: 1 + can_fold]:
-        for room, device in ((WIDE, "desk"), (NARROW, "phone")):
-            drawing = draw(flow, words, bad, folded, room)
+        for width, device in ((WIDE, "desk"), (NARROW, "phone")):
+            drawing = draw(flow, caption, is_violation, folded, width)
             is_hidden = is_folded != (name == "short")
             pictures.append(element("div", drawing.head, drawing.body, class_=f"{name} {device}", hidden=is_hidden))
     return element(
@@ -136,7 +140,7 @@ def player(trace: Trace, data: str, words: str, explorer: Explorer | None = None
             ),
             element("div", class_="panel"),
             class_="player",
-            data_source=data,
+            data_source=data_id,
         ),
         element(
             "details",
@@ -144,7 +148,7 @@ def player(trace: Trace, data: str, words: str, explorer: Explorer | None = None
             element("pre", trace_text(trace), class_="words"),
             class_="for-print",
         ),
-        embedded_json(data, trace_data(flow) | ({} if explorer is None else {"explorer": explorer.data(trace)})),
+        embedded_json(data_id, trace_data(flow) | ({} if explorer is None else {"explorer": explorer.data(trace)})),
     )
 
 
@@ -154,31 +158,30 @@ def _fold(steps: int, is_folded: bool) -> Markup:
 
 
 def _legend(flow: Flow) -> Markup:
-    """What the signs mean that occur in this diagram, and the keys."""
     fates = {arrow.fate.value for arrow in flow.arrows}
-    parts = []
+    entries = []
     if flow.leading:
-        parts.append(_sign("leads", element("rect", class_="band", x=8, y=1, width=12, height=14, rx=3)))
+        entries.append(_sign("leads", element("rect", class_="band", x=8, y=1, width=12, height=14, rx=3)))
     if any(a.lane != b.lane and a.term == b.term and a.first <= b.last and b.first <= a.last
            for a in flow.leading for b in flow.leading):  # fmt: skip
-        parts.append(
+        entries.append(
             _sign("two lead at once", element("rect", class_="band rivals", x=8, y=1, width=12, height=14, rx=3))
         )
     if flow.down:
-        parts.append(_sign("down", element("line", class_="lane-down", x1=14, x2=14, y1=0, y2=16)))
+        entries.append(_sign("down", element("line", class_="lane-down", x1=14, x2=14, y1=0, y2=16)))
     if flow.paused:
-        parts.append(_sign("paused", element("line", class_="lane-paused", x1=14, x2=14, y1=0, y2=16)))
+        entries.append(_sign("paused", element("line", class_="lane-paused", x1=14, x2=14, y1=0, y2=16)))
     if fates & {"lost", "dropped", "vanished"}:
         shaft = element("path", class_="shaft", d="M0,8 H20")
         cross = element("path", class_="cross", d="M16,4 l8,8 m0,-8 l-8,8")
-        parts.append(_sign("message lost", element("g", shaft, cross, class_="lost")))
+        entries.append(_sign("message lost", element("g", shaft, cross, class_="lost")))
     if "underway" in fates:
         shaft = element("path", class_="shaft", d="M0,8 H20")
-        parts.append(_sign("still on its way", element("g", shaft, class_="underway")))
+        entries.append(_sign("still on its way", element("g", shaft, class_="underway")))
     keys = element("span", element("kbd", "←"), " ", element("kbd", "→"), " or a click: step by step", class_="keys")
-    return element("div", *parts, keys, class_="legend")
+    return element("div", *entries, keys, class_="legend")
 
 
-def _sign(words: str, *drawn: Markup) -> Markup:
-    picture = element("svg", *drawn, class_="sequence", width=28, height=16, viewBox="0 0 28 16", aria_hidden="true")
-    return element("span", picture, " ", words)
+def _sign(text: str, *shapes: Markup) -> Markup:
+    picture = element("svg", *shapes, class_="sequence", width=28, height=16, viewBox="0 0 28 16", aria_hidden="true")
+    return element("span", picture, " ", text)

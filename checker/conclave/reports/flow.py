@@ -1,4 +1,4 @@
-"""What a trace looks like as a sequence diagram, before anything is drawn: lanes, arrows, spans."""
+"""The message flow of a trace: the lanes, arrows and spans of its sequence diagram, before layout."""
 
 from __future__ import annotations
 
@@ -14,26 +14,27 @@ from conclave.runs.trace import Trace, TraceStep
 from conclave.runs.words import short_node_name
 
 MOST_QUIET = 16
-"""Among more parties than this, those that do nothing in a run have no lane."""
+"""With more parties than this, idle parties get no lane."""
 
 
 @dataclass(frozen=True)
 class Span:
-    """Something that is true of who has a lane, in the states from ``first`` to ``last`` (numbered from 0)."""
+    """An interval of a lane, from state ``first`` to state ``last``, inclusive."""
 
     lane: int
     first: int
     last: int
     term: int | None = None
-    """For leadership: in which term, where the model has terms."""
+    """The leader's term, for a leadership span in a model with terms."""
 
 
 @dataclass(frozen=True)
 class Flow:
-    """A trace as a diagram shows it.
+    """The content of a sequence diagram.
 
-    lanes: the parties in order. Where there are none, a single lane, which is None, holds all steps.
-    leading: when who leads and is up. down, paused: when who is down, or takes no step though it is up.
+    lanes: the parties in order, or ``(None,)`` for a model without parties.
+    leading: the intervals in which a live node is leader.
+    down, paused: the intervals in which a party is crashed or paused.
     """
 
     trace: Trace
@@ -44,92 +45,87 @@ class Flow:
     paused: tuple[Span, ...]
 
     def lane_of(self, step: TraceStep) -> int | None:
-        """The lane on which a step stands.
-
-        None for what a link does by itself, which stands on the arrow, and for what goes across all lanes.
-        """
+        """Return the lane of a step, or None for a global step or a step of a link, which is drawn on its arrow."""
         return None if step.rule.action is not Action.METHOD or self.is_across(step) else self.lane(subject(step))
 
     def is_across(self, step: TraceStep) -> bool:
-        """Whether a step is about nobody, so that it stands on all lanes: time passes, or the network splits."""
+        """Return whether a step concerns no party and so spans all lanes, like a clock tick or a partition."""
         return step.rule.action is Action.METHOD and subject(step) is None and self.lanes != (None,)
 
     def lane(self, party: object) -> int:
-        """The number of a party's lane. Raises ``LookupError`` for who has none."""
-        for k, one in enumerate(self.lanes):
-            if is_same_party(one, party):
+        """Return the index of a party's lane, or raise ``LookupError``."""
+        for k, owner in enumerate(self.lanes):
+            if is_same_party(owner, party):
                 return k
         raise LookupError(f"{party!r} has no lane")
 
-    def is_down(self, lane: int, number: int) -> bool:
-        """Whether who has this lane is down after so many steps."""
-        return any(span.lane == lane and span.first <= number <= span.last for span in self.down)
+    def is_down(self, lane: int, position: int) -> bool:
+        return any(span.lane == lane and span.first <= position <= span.last for span in self.down)
 
 
 def without_idle(flow: Flow) -> Flow:
-    """The same without the lanes of those to whom nothing happens, who never lead, and are never down."""
+    """Remove the lanes that have no step, message or span."""
     busy = {span.lane for span in (*flow.leading, *flow.down, *flow.paused)}
     busy |= {lane for lane in map(flow.lane_of, flow.trace) if lane is not None}
     busy |= {flow.lane(end) for arrow in flow.arrows for end in (arrow.message.source, arrow.message.target)}
     if not busy:
         return flow
-    place = {lane: k for k, lane in enumerate(sorted(busy))}
+    new_index = {lane: k for k, lane in enumerate(sorted(busy))}
     leading, down, paused = (
-        tuple(replace(span, lane=place[span.lane]) for span in spans)
+        tuple(replace(span, lane=new_index[span.lane]) for span in spans)
         for spans in (flow.leading, flow.down, flow.paused)
     )
-    return replace(flow, lanes=tuple(flow.lanes[lane] for lane in place), leading=leading, down=down, paused=paused)
+    return replace(flow, lanes=tuple(flow.lanes[lane] for lane in new_index), leading=leading, down=down, paused=paused)
 
 
 def subject(step: TraceStep) -> Plain | None:
-    """Who a step is about: the party that takes it, or the one that something is done to; None for nobody."""
+    """Return the party that takes the step or that the step acts on, if any."""
     if step.actor is None and step.rule.about is not None:
         return step.step.arguments[step.rule.about].value
     return step.actor
 
 
 def flow_of(trace: Trace) -> Flow:
-    """The diagram of a trace, with the real values of endless numbers: by these a message is known when it arrives."""
+    """Build the flow of a trace. Counters are denormalized so that receives can be matched with sends by value."""
     trace = with_real_numbers(trace)
     lanes = _lanes(trace)
-    of = node_type(trace.model)
-    voters = {k: party for k, party in enumerate(lanes) if party is not None and (of is None or is_one_of(of, party))}
-    leading = [_leads(trace, state, voters) for state in trace.states]
+    domain = node_type(trace.model)
+    nodes = {
+        k: party for k, party in enumerate(lanes) if party is not None and (domain is None or is_one_of(domain, party))
+    }
+    leading = [_leads(trace, state, nodes) for state in trace.states]
     down = [_where(trace, state, lanes, "is_up", False) for state in trace.states]
     paused = [_where(trace, state, lanes, "is_paused", True) for state in trace.states]
     return Flow(trace, lanes, arrows_of(trace), _spans(leading), _spans(down), _spans(paused))
 
 
 def _where(
-    trace: Trace, state: State, lanes: tuple[Plain | None, ...], question: str, answer: bool
+    trace: Trace, state: State, lanes: tuple[Plain | None, ...], view: str, value: bool
 ) -> dict[int, int | None]:
-    """The lanes of the parties of whom a state says this."""
-    return {
-        k: None for k, party in enumerate(lanes) if party is not None and ask(trace, state, question, party) is answer
-    }
+    """Return the lanes for whose party the model's ``view`` returns ``value``."""
+    return {k: None for k, party in enumerate(lanes) if party is not None and ask(trace, state, view, party) is value}
 
 
 def _lanes(trace: Trace) -> tuple[Plain | None, ...]:
-    """The parties; among many only those that do something in the run, or to whom something is done."""
-    everybody = parties(trace.model)
-    if len(everybody) > MOST_QUIET:
+    candidates = parties(trace.model)
+    if len(candidates) > MOST_QUIET:
         messages = [message for step in trace for message in (*step.sent, *filter(None, [step.received]))]
         busy = [end for message in messages for end in (message.source, message.target)]
         busy += [subject(step) for step in trace]
-        everybody = tuple(party for party in everybody if any(is_same_party(party, one) for one in busy))
-    lanes = list(everybody)
-    for step in trace:  # a rule may name somebody whom neither ``Node`` nor a network knows
-        about = subject(step) if step.rule.action is Action.METHOD else None
-        if about is not None and not any(is_same_party(about, one) for one in lanes):
-            lanes.append(about)
+        candidates = tuple(party for party in candidates if any(is_same_party(party, listed) for listed in busy))
+    lanes = list(candidates)
+    for step in trace:  # A rule may name a party that is in neither ``Node`` nor any network.
+        party = subject(step) if step.rule.action is Action.METHOD else None
+        if party is not None and not any(is_same_party(party, listed) for listed in lanes):
+            lanes.append(party)
     return tuple(lanes) or (None,)
 
 
 @dataclass(frozen=True)
 class Standing:
-    """How a node stands when the run ends: ``leads``, ``down``, or ``follows`` somebody.
+    """A node's status at the end of a trace: leader, down, or follower.
 
-    words: the same for a reader. is_wrong: it follows somebody who does not lead or is down.
+    is_wrong: whether the node follows one that is down or not a leader.
     """
 
     words: str
@@ -138,35 +134,31 @@ class Standing:
 
 
 def standings(flow: Flow) -> list[Standing]:
-    """How each lane stands when the run ends."""
     trace = flow.trace
     last = len(trace.states) - 1
     leaders = {span.lane for span in flow.leading if span.first <= last <= span.last}
-    found = []
+    statuses = []
     for k, party in enumerate(flow.lanes):
         if party is None:
-            found.append(Standing(""))
+            statuses.append(Standing(""))
         elif flow.is_down(k, last):
-            found.append(Standing("down"))
+            statuses.append(Standing("down"))
         elif k in leaders:
-            found.append(Standing("leads", leads=True))
+            statuses.append(Standing("leads", leads=True))
         elif trace.nodes and not any(is_same_party(party, node) for node in trace.nodes):
-            found.append(Standing(""))
+            statuses.append(Standing(""))
         else:
             followed = ask(trace, trace.states[-1], "leader_of", party)
-            if followed is None or not any(is_same_party(followed, one) for one in flow.lanes):
-                found.append(Standing(""))
+            if followed is None or not any(is_same_party(followed, owner) for owner in flow.lanes):
+                statuses.append(Standing(""))
             else:
                 name = short_node_name(trace.model, followed)
-                found.append(Standing(f"follows {name}", is_wrong=flow.lane(followed) not in leaders))
-    return found
+                statuses.append(Standing(f"follows {name}", is_wrong=flow.lane(followed) not in leaders))
+    return statuses
 
 
 def idle_steps(flow: Flow) -> frozenset[int]:
-    """The numbers of the steps in which a node takes a message, or looks, and neither changes nor sends anything.
-
-    The last step is none of them, nor is what the environment does.
-    """
+    """Return the numbers of the steps that change and send nothing, excluding faults and the last step."""
     dropping = {arrow.end for arrow in flow.arrows if arrow.fate is Fate.DROPPED}
     return frozenset(
         step.number
@@ -175,33 +167,33 @@ def idle_steps(flow: Flow) -> frozenset[int]:
     )
 
 
-def ask(trace: Trace, state: State, question: str, *arguments: Plain) -> object:
-    """What a method of the model says in a state; None where it has no such method or the method cannot tell."""
+def ask(trace: Trace, state: State, view: str, *arguments: Plain) -> object:
+    """Evaluate a method of the model in a state. Return None if the method is missing or raises."""
     try:
-        answer: object = trace.view(state, question, *arguments)
+        value: object = trace.view(state, view, *arguments)
     except Exception:
-        return None  # A view that fails is no reason to show no run.
-    return answer
+        return None  # A broken view must not prevent the trace from being shown.
+    return value
 
 
 def _leads(trace: Trace, state: State, nodes: dict[int, Plain]) -> dict[int, int | None]:
-    """The lanes of those who lead, each with its term."""
-    found: dict[int, int | None] = {}
+    """Map the lane of each live leader to its term."""
+    terms: dict[int, int | None] = {}
     for lane, node in nodes.items():
         if ask(trace, state, "is_leader", node) is True and ask(trace, state, "is_alive", node) is not False:
             term = ask(trace, state, "term_of", node)
-            found[lane] = term if isinstance(term, int) else None
-    return found
+            terms[lane] = term if isinstance(term, int) else None
+    return terms
 
 
 def _spans(states: list[dict[int, int | None]]) -> tuple[Span, ...]:
     spans: list[Span] = []
-    begun: dict[int, tuple[int, int | None]] = {}
-    for number, held in enumerate([*states, {}]):
-        for lane, (first, term) in list(begun.items()):
-            if lane not in held or held[lane] != term:
+    open_spans: dict[int, tuple[int, int | None]] = {}
+    for number, terms in enumerate([*states, {}]):
+        for lane, (first, term) in list(open_spans.items()):
+            if lane not in terms or terms[lane] != term:
                 spans.append(Span(lane, first, number - 1, term))
-                del begun[lane]
-        for lane, term in held.items():
-            begun.setdefault(lane, (number, term))
+                del open_spans[lane]
+        for lane, term in terms.items():
+            open_spans.setdefault(lane, (number, term))
     return tuple(sorted(spans, key=lambda span: span.first))

@@ -1,4 +1,4 @@
-"""HTML and SVG by construction: whatever is not markup already is escaped."""
+"""Builds HTML and SVG safely: any string that is not ``Markup`` is escaped."""
 
 from __future__ import annotations
 
@@ -13,22 +13,20 @@ from conclave.runs.words import printable
 
 
 class Markup(str):
-    """Text that is HTML or SVG already."""
+    """A string that is already valid HTML or SVG."""
 
     __slots__ = ()
 
 
 NOTHING = Markup("")
-"""No markup at all."""
 
 
 def escape(text: object) -> Markup:
-    """The text as markup that shows it, whatever it holds; control characters are spelled out."""
+    """Escape text unless it is already markup. Control characters are made visible."""
     return text if isinstance(text, Markup) else Markup(html.escape(printable(str(text)), quote=True))
 
 
 def join(parts: Any) -> Markup:
-    """Pieces of markup or text, one after another."""
     return Markup("".join(escape(part) for part in parts))
 
 
@@ -37,35 +35,35 @@ _SHAPES = {"path", "rect", "line", "circle"}
 
 
 def element(name: str, /, *children: object, **attributes: object) -> Markup:
-    """One element. ``class_`` is the class, ``data_step`` is ``data-step``; attributes that are None are left out.
+    """Build an element. ``class_`` becomes ``class``, and ``data_step`` becomes ``data-step``.
 
-    True is an attribute without a value. Numbers are written with one decimal at most.
+    Attributes that are None or False are omitted, and True gives a bare attribute. Floats get at most one decimal.
     """
-    written = []
+    rendered = []
     for key, value in attributes.items():
         if value is None or value is False:
             continue
-        title = key.rstrip("_").replace("_", "-")
+        attribute = key.rstrip("_").replace("_", "-")
         if value is True:
-            written.append(f" {title}")
+            rendered.append(f" {attribute}")
         else:
-            shown = f"{value:.1f}".removesuffix(".0") if isinstance(value, float) else escape(value)
-            written.append(f' {title}="{shown}"')
+            text = f"{value:.1f}".removesuffix(".0") if isinstance(value, float) else escape(value)
+            rendered.append(f' {attribute}="{text}"')
     if name in _SHAPES and not children:
-        return Markup(f"<{name}{''.join(written)}/>")
-    start = f"<{name}{''.join(written)}>"
+        return Markup(f"<{name}{''.join(rendered)}/>")
+    start = f"<{name}{''.join(rendered)}>"
     return Markup(start) if name in _VOID else Markup(f"{start}{join(children)}</{name}>")
 
 
 def packed(markup: Markup) -> Markup:
-    """Markup that a page unpacks when it is to be seen: it takes a tenth of the room."""
+    """Compress markup, to about a tenth of its size, into an element that the page inflates on demand."""
     text = base64.b64encode(zlib.compress(without_absolute_paths(markup).encode(), 9)).decode()
     return element("script", Markup(text), type="text/plain", class_="packed")
 
 
-def embedded_json(identity: str, data: Any) -> Markup:
-    """Data for the script of a page, in an element that nothing in the data can close."""
+def embedded_json(element_id: str, data: Any) -> Markup:
+    """Embed data as JSON, escaped so that it cannot close the script element."""
     text = json.dumps(data, separators=(",", ":"))
-    for sign in "<>&":
-        text = text.replace(sign, f"\\u{ord(sign):04x}")
-    return element("script", Markup(text), type="application/json", id=identity)
+    for char in "<>&":
+        text = text.replace(char, f"\\u{ord(char):04x}")
+    return element("script", Markup(text), type="application/json", id=element_id)

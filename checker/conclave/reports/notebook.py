@@ -1,7 +1,7 @@
-"""Verdicts and runs as notebooks show them: the same pictures as in the report, without its script.
+"""Renders verdicts and traces in Jupyter notebooks, with the report's diagrams but no script.
 
-A notebook may be light where its reader prefers dark colors elsewhere, and takes styles out of what it does not trust:
-so diagrams are images, and always light.
+A notebook's theme may differ from the browser's, and notebooks strip styles from untrusted output. Diagrams are
+therefore embedded as images and always use the light theme.
 """
 
 from __future__ import annotations
@@ -23,40 +23,37 @@ from conclave.runs.verdict import Run, Verdict
 
 
 def verdict_html(verdict: Verdict) -> str:
-    """A verdict: its outcome, why, how far it goes, and the run that shows it."""
     return _framed(_verdict(verdict))
 
 
 def run_html(run: Run) -> str:
-    """A run within a screen: its verdicts, and the diagrams of those that have something to show.
-
-    All that simply holds has one row, and all diagrams but the first are folded.
+    """Render a result compactly: verdicts with the same outcome and reason share a row, and only one diagram is
+    open.
     """
-    shown = [verdict for verdict in run.verdicts if verdict.trace is not None]
+    with_traces = [verdict for verdict in run.verdicts if verdict.trace is not None]
     rows: dict[tuple[str, str], list[Verdict]] = {}
     for verdict in run.verdicts:
         rows.setdefault((verdict.outcome.value, verdict.reason or verdict.vacuous or verdict.scope), []).append(verdict)
     table = [
-        element("tr", element("td", mark(alike[0])), element("th", _listed(alike)), element("td", words))
-        for (_, words), alike in rows.items()
+        element("tr", element("td", mark(group[0])), element("th", _listed(group)), element("td", reason))
+        for (_, reason), group in rows.items()
     ]
     diagrams = [
         element("details", element("summary", verdict.property), _verdict(verdict), open=k == 0)
-        for k, verdict in enumerate(shown)
+        for k, verdict in enumerate(with_traces)
     ]
     notes = [paragraph(f"Note: {note}") for note in run.remarks]
-    likely = NOTHING if run.chances is None else chances_section(run.chances)
+    probabilities = NOTHING if run.chances is None else chances_section(run.chances)
     verdicts = [element("strong", run.title), element("table", *table), warning_boxes(run.warnings)]
-    return _framed(join([*verdicts, likely, *notes, *diagrams]))
+    return _framed(join([*verdicts, probabilities, *notes, *diagrams]))
 
 
 def _listed(verdicts: Sequence[Verdict]) -> str:
     return ", ".join(verdict.property for verdict in verdicts)
 
 
-def chances_html(chances: Chances) -> str:
-    """What is likely, in words and as a plot."""
-    return _framed(chances_section(chances))
+def chances_html(probabilities: Chances) -> str:
+    return _framed(chances_section(probabilities))
 
 
 def _verdict(verdict: Verdict) -> Markup:
@@ -75,7 +72,7 @@ def _verdict(verdict: Verdict) -> Markup:
 
 
 def _image(svg: str) -> Markup:
-    """The picture as an image, in a frame that leaves room for words on a screen."""
+    """Embed an SVG as an image in a scrollable box that fills about half the screen."""
     source = f"data:image/svg+xml;base64,{base64.b64encode(svg.encode()).decode()}"
     picture = element("img", src=source, alt="sequence diagram", style="max-width: none")
     return element("div", picture, style="max-height: 55vh; overflow: auto")

@@ -1,8 +1,7 @@
-"""What an output format is, and the list of them: each is an option that writes a file beside what is printed.
+"""The registry of output formats. Each format adds an option to ``conclave run``, ``conclave check`` or both.
 
-A format is a file in ``conclave/reports/outputs`` with an ``OUTPUT``. ``conclave run`` and ``conclave check`` offer
-those that have something to say about a run, or about suites. These files are read at every start: what takes a while
-to import is imported where it is needed.
+A format is a module in ``conclave/reports/outputs`` that defines ``OUTPUT``. These modules are loaded at every start,
+so they defer slow imports.
 """
 
 from __future__ import annotations
@@ -19,11 +18,12 @@ from conclave.runs.verdict import Run
 
 @dataclass(frozen=True)
 class Output:
-    """A format: ``--name FILE`` writes it.
+    """An output format, selected by ``--name FILE``.
 
-    metavar: what stands for the file on a command line; empty where the text is printed. of_run, of_suites: make the
-    text, of one run or of a row for each configuration; None where that is not offered, or there is nothing to write.
-    is_picture: the text is SVG, and may be written as PNG, too.
+    metavar: the file's placeholder in the help text; empty if the output is printed.
+    of_run: renders one result; None if unsupported. It returns None if there is nothing to write.
+    of_suites: likewise for suites, given one row per configuration.
+    is_picture: whether the output is SVG, which can also be converted to PNG.
     """
 
     name: str
@@ -36,7 +36,6 @@ class Output:
 
 @cache
 def outputs() -> tuple[Output, ...]:
-    """All output formats."""
     from conclave.reports import outputs as package
 
     modules = [import_module(f"{package.__name__}.{module.name}") for module in iter_modules(package.__path__)]

@@ -1,4 +1,4 @@
-"""The shell of every page: one file, no request to anywhere, and no script but its own."""
+"""The HTML skeleton of all pages: a single file with a strict content security policy."""
 
 from __future__ import annotations
 
@@ -25,17 +25,18 @@ def page(
     before: str = "",
     framed: Sequence[str] = (),
 ) -> str:
-    """A whole page. ``style`` comes on top of what all pages share; ``connect`` says what the script may fetch.
+    """Return a complete page whose policy allows only the given scripts, by hash.
 
-    before: a script that runs first, and that the page may run once more as a worker. framed: the scripts of pages that
-    this one holds and opens in a frame.
-    The page forbids its own browser whatever it does not need: a script runs only if it is one of these, by its hash.
+    style: CSS to add to the shared style sheets.
+    connect: the policy's ``connect-src``.
+    prelude: a script that runs first and may also run as a worker.
+    frame_scripts: the scripts of embedded pages that open in a frame.
     """
     title, body = without_absolute_paths(title), Markup(without_absolute_paths(body))
-    scripts = [without_absolute_paths(one) for one in (before, script) if one]
-    framed = [without_absolute_paths(one) for one in framed]
+    scripts = [without_absolute_paths(code) for code in (before, script) if code]
+    framed = [without_absolute_paths(code) for code in framed]
     allowed = " ".join(
-        f"'sha256-{base64.b64encode(hashlib.sha256(one.encode()).digest()).decode()}'" for one in [*scripts, *framed]
+        f"'sha256-{base64.b64encode(hashlib.sha256(code.encode()).digest()).decode()}'" for code in [*scripts, *framed]
     )
     workers = " blob:; worker-src blob:" if before or framed else ""
     frames = "frame-src blob:; " if framed else ""
@@ -53,31 +54,29 @@ def page(
         element("link", rel="icon", href="data:,"),
         element("style", Markup("".join(resource(name) for name in _STYLES) + style)),
     )
-    content = element("body", body, *(element("script", Markup(one)) for one in scripts), class_="conclave")
+    content = element("body", body, *(element("script", Markup(code)) for code in scripts), class_="conclave")
     return f"<!DOCTYPE html>\n{element('html', head, content, lang='en')}\n"
 
 
 def paragraph(text: str, class_: str | None = None) -> Markup:
-    """A paragraph; nothing for empty text."""
     return element("p", text, class_=class_) if text else NOTHING
 
 
 def warning_boxes(warnings: Sequence[ModelWarning]) -> Markup:
-    """A box for each warning."""
     return join(
         element(
             "p",
             element("strong", "Warning: "),
-            join([element("code", place_words(one.position)), ": "]) if one.position else "",
-            one.words,
+            join([element("code", place_words(warning.position)), ": "]) if warning.position else "",
+            warning.words,
             class_="warning",
             role="note",
         )
-        for one in warnings
+        for warning in warnings
     )
 
 
 def slug(text: str) -> str:
-    """The text as part of an address: small letters, digits and dashes."""
-    made = "".join(c if c.isascii() and c.isalnum() else "-" for c in text.lower())
-    return "-".join(part for part in made.split("-") if part)[:60] or "x"
+    """Convert text to a URL fragment of lowercase letters, digits and dashes."""
+    dashed = "".join(c if c.isascii() and c.isalnum() else "-" for c in text.lower())
+    return "-".join(part for part in dashed.split("-") if part)[:60] or "x"

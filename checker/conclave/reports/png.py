@@ -1,4 +1,4 @@
-"""Pictures as PNG: drawn by Chromium or one of its relatives, which knows all that our SVG is made of."""
+"""Converts SVG to PNG with a headless Chromium-based browser, which supports all the SVG features we use."""
 
 from __future__ import annotations
 
@@ -14,33 +14,30 @@ from conclave.base.errors import UsageError
 _NAMES = ("chromium", "chromium-browser", "google-chrome", "google-chrome-stable", "chrome", "microsoft-edge", "brave")
 _APPS = ("Google Chrome", "Chromium", "Microsoft Edge")
 _PATIENCE = 60.0
-"""Seconds that the browser may take."""
 _SHARP = 2
-"""Pixels of the picture for each of the drawing."""
 
 
 def find_browser() -> str:
-    """The program that draws; raises ``UsageError`` where there is none."""
     apps = (f"/Applications/{name}.app/Contents/MacOS/{name}" for name in _APPS)
-    found = next(filter(None, map(shutil.which, (*_NAMES, *apps))), None)
-    if found is None:
+    browser = next(filter(None, map(shutil.which, (*_NAMES, *apps))), None)
+    if browser is None:
         remedy = "install one (apt-get install chromium), or write .svg, which browsers and slides show as well"
         raise UsageError(f"a .png is drawn by Chromium or Chrome, and neither is installed: {remedy}")
-    return found
+    return browser
 
 
 def png_of(svg: str, folder: Path) -> bytes:
-    """The picture in pixels. Raises ``UsageError`` where that cannot be done.
+    """Rasterize an SVG, or raise ``UsageError``.
 
-    folder: for what is needed meanwhile; some browsers may not read just any place.
+    Temporary files go into ``folder``, because sandboxed browsers cannot read every directory.
     """
     browser = find_browser()
     size = re.search(r'<svg[^>]*? width="([\d.]+)" height="([\d.]+)"', svg)
     assert size is not None
-    width, height = (int(float(one) + 0.99) for one in size.groups())
+    width, height = (int(float(length) + 0.99) for length in size.groups())
     with tempfile.TemporaryDirectory(prefix="conclave-", dir=folder, ignore_cleanup_errors=True) as name:
-        drawing, picture = Path(name).resolve() / "picture.svg", Path(name).resolve() / "picture.png"
-        drawing.write_text(svg, encoding="utf-8")
+        svg_path, png_path = Path(name).resolve() / "picture.svg", Path(name).resolve() / "picture.png"
+        svg_path.write_text(svg, encoding="utf-8")
         command = [
             browser,
             "--headless",
@@ -48,14 +45,14 @@ def png_of(svg: str, folder: Path) -> bytes:
             "--hide-scrollbars",
             "--no-first-run",
             *(["--no-sandbox"] if hasattr(os, "geteuid") and os.geteuid() == 0 else []),
-            f"--user-data-dir={drawing.parent / 'profile'}",
+            f"--user-data-dir={svg_path.parent / 'profile'}",
             f"--force-device-scale-factor={_SHARP}",
             f"--window-size={width},{height}",
-            f"--screenshot={picture}",
-            drawing.as_uri(),
+            f"--screenshot={png_path}",
+            svg_path.as_uri(),
         ]
         try:
             subprocess.run(command, capture_output=True, timeout=_PATIENCE, check=True)
-            return picture.read_bytes()
-        except (OSError, subprocess.SubprocessError) as problem:
-            raise UsageError(f"{browser} draws no picture ({problem}): write .svg instead") from None
+            return png_path.read_bytes()
+        except (OSError, subprocess.SubprocessError) as error:
+            raise UsageError(f"{browser} draws no picture ({error}): write .svg instead") from None

@@ -1,4 +1,4 @@
-"""Pages are made for sharing, and an absolute path tells the names of users, projects and machines."""
+"""Removes absolute paths from pages, which are shared and should not reveal user, project or machine names."""
 
 from __future__ import annotations
 
@@ -16,27 +16,31 @@ _LONGEST = 1024
 
 
 def without_absolute_paths(text: str) -> str:
-    """HTML or a script, with each file that it names relative to the working directory, or else by its name alone."""
-    parts, done, shortened = [], 0, cache(_shortened)
-    for ending in _ENDING.finditer(text):
-        first = max(done, ending.start() - _LONGEST, *(text.rfind(mark, done, ending.start()) for mark in '"<\n'))
-        for beginning in _BEGINNING.finditer(text, first, ending.start()):
-            if (short := shortened(text[beginning.start() : ending.end()])) is not None:
-                parts += [text[done : beginning.start()], short]
-                done = ending.end()
+    """Make each path in HTML or a script relative to the working directory, or reduce it to the file name."""
+    parts, consumed, shorten = [], 0, cache(_shortened)
+    for suffix in _ENDING.finditer(text):
+        first = max(
+            consumed,
+            suffix.start() - _LONGEST,
+            *(text.rfind(delimiter, consumed, suffix.start()) for delimiter in '"<\n'),
+        )
+        for slash in _BEGINNING.finditer(text, first, suffix.start()):
+            if (short := shorten(text[slash.start() : suffix.end()])) is not None:
+                parts += [text[consumed : slash.start()], short]
+                consumed = suffix.end()
                 break
-    return "".join([*parts, text[done:]])
+    return "".join([*parts, text[consumed:]])
 
 
-def _shortened(written: str) -> str | None:
-    """The end of a path, escaped as it is; None if there is no such file."""
-    readings = [written, html.unescape(written)]
+def _shortened(escaped: str) -> str | None:
+    """Return the tail of a path with its escaping intact, or None if no such file exists."""
+    decodings = [escaped, html.unescape(escaped)]
     with suppress(ValueError):
-        readings += [json.loads(f'"{one}"') for one in readings]
-    path = next((Path(one) for one in readings if os.path.isfile(one)), None)
+        decodings += [json.loads(f'"{text}"') for text in decodings]
+    path = next((Path(text) for text in decodings if os.path.isfile(text)), None)
     if path is None:
         return None
-    kept = 1
+    part_count = 1
     with suppress(ValueError, OSError):
-        kept = len(path.relative_to(Path.cwd()).parts)
-    return "/".join(written.split("/")[-kept:])
+        part_count = len(path.relative_to(Path.cwd()).parts)
+    return "/".join(escaped.split("/")[-part_count:])

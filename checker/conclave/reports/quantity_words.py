@@ -1,4 +1,4 @@
-"""Quantities in words: how many messages and steps runs take, probabilities, and averages."""
+"""Formats message and step counts, probabilities and expected values."""
 
 from __future__ import annotations
 
@@ -8,29 +8,28 @@ from conclave.runs.chances import Average, Chances, Value, in_full, rounded
 from conclave.runs.verdict import Bound, Cost
 
 MOST_DIGITS = 15
-"""Of a number that is written out."""
+"""Longer numbers are rounded."""
 
 
 def cost_words(cost: Cost) -> str:
-    """``minimum 4, maximum 10``, and how many in runs that end without reaching the goal."""
+    """Return text such as ``minimum 4, maximum 10``, plus the range for runs that never reach the goal."""
     return f"{_ends(cost)}{_in_vain(cost)}"
 
 
-def most_words(most: Bound) -> str:
-    """The most that runs take, if there is a most."""
-    if most.unbounded and not most.fair:
+def most_words(maximum: Bound) -> str:
+    if maximum.unbounded and not maximum.fair:
         return "any number (each fair run takes finitely many)"
-    return "unbounded" if most.unbounded else str(most)
+    return "unbounded" if maximum.unbounded else str(maximum)
 
 
 def extremes(costs: tuple[Cost, ...]) -> list[tuple[str, Bound]]:
-    """Every bound that some run attains: ``maximum of steps in all``."""
-    found = []
+    """Return each bound that has a witness trace, with a label such as ``maximum of steps in all``."""
+    bounds = []
     for cost in costs:
-        what = cost.what.removeprefix("all ")
-        in_all = " in all" if cost.what != what else ""
-        found += [(f"minimum of {what}{in_all}", cost.fewest), (f"maximum of {what}{in_all}", cost.most)]
-    return [(words, bound) for words, bound in found if bound.trace is not None]
+        quantity = cost.what.removeprefix("all ")
+        suffix = " in all" if cost.what != quantity else ""
+        bounds += [(f"minimum of {quantity}{suffix}", cost.fewest), (f"maximum of {quantity}{suffix}", cost.most)]
+    return [(label, bound) for label, bound in bounds if bound.trace is not None]
 
 
 def _ends(cost: Cost) -> str:
@@ -45,44 +44,40 @@ def _in_vain(cost: Cost) -> str:
     return f"; {cost.fewest_in_vain} to {most_words(cost.most_in_vain)} in runs that never reach this"
 
 
-# Probabilities and averages, a row for each.
-
-
-def rows_of(chances: Chances) -> list[tuple[str, str]]:
-    """What is said of something, and what that is: ``("rounds", "2.667 (8/3) on average, ...")``."""
-    rows = [(chances.event, _probability(chances))]
-    for one in chances.averages:
-        rows.append((one.what, _average(one)))
-        if one.at_random is not None:
-            rows.append(("", f"{_number(one.at_random)} if the next step is chosen uniformly at random"))
+def rows_of(probabilities: Chances) -> list[tuple[str, str]]:
+    """Return (quantity, description) rows for the probability and each expected value."""
+    rows = [(probabilities.event, _probability(probabilities))]
+    for average in probabilities.averages:
+        rows.append((average.what, _average(average)))
+        if average.at_random is not None:
+            rows.append(("", f"{_number(average.at_random)} if the next step is chosen uniformly at random"))
     return rows
 
 
-def _probability(chances: Chances) -> str:
-    least, most = chances.least, chances.most
-    if least == most:
-        return f"with probability {_number(least)} under every fair scheduler"
-    return f"with probability {_number(least)} to {_number(most)}, depending on the fair scheduler"
+def _probability(probabilities: Chances) -> str:
+    minimum, maximum = probabilities.least, probabilities.most
+    if minimum == maximum:
+        return f"with probability {_number(minimum)} under every fair scheduler"
+    return f"with probability {_number(minimum)} to {_number(maximum)}, depending on the fair scheduler"
 
 
 def _average(average: Average) -> str:
-    least, most = average.least, average.most
-    if most is None:
-        return f"{_number(least)} expected at least; no maximum: {average.why_no_most}"
-    if str(least) == str(most):
-        to_digits = "" if least.is_exact else ", up to rounding"
-        return f"{_number(least)} expected, under every scheduler{to_digits}"
-    return f"{_number(least)} to {_number(most)} expected, depending on the scheduler"
+    minimum, maximum = average.least, average.most
+    if maximum is None:
+        return f"{_number(minimum)} expected at least; no maximum: {average.why_no_most}"
+    if str(minimum) == str(maximum):
+        caveat = "" if minimum.is_exact else ", up to rounding"
+        return f"{_number(minimum)} expected, under every scheduler{caveat}"
+    return f"{_number(minimum)} to {_number(maximum)} expected, depending on the scheduler"
 
 
 def _number(value: Value) -> str:
-    """``16``, ``2.667 (8/3)``, or ``≈2.666666667`` where no fraction is known."""
-    whole = str(value)
-    if not value.is_exact or (value.low.denominator == 1 and len(whole) <= MOST_DIGITS):
-        return whole
-    return f"{rounded(value.low)} ({whole})" if len(whole) <= 2 * MOST_DIGITS else rounded(value.low)
+    """Return ``16``, ``2.667 (8/3)``, or ``≈2.666666667`` if the exact fraction is unknown."""
+    text = str(value)
+    if not value.is_exact or (value.low.denominator == 1 and len(text) <= MOST_DIGITS):
+        return text
+    return f"{rounded(value.low)} ({text})" if len(text) <= 2 * MOST_DIGITS else rounded(value.low)
 
 
 def count_words(number: int) -> str:
-    """A whole number; one that is long is rounded up."""
     return in_full(number) if number < 10**MOST_DIGITS else rounded(number, 4, ROUND_CEILING)

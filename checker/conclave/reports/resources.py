@@ -1,4 +1,4 @@
-"""The style sheets and scripts of the pages, which are files of their own beside this one."""
+"""Loads the style sheets and scripts that pages embed."""
 
 from __future__ import annotations
 
@@ -8,6 +8,6 @@ from importlib.resources import files
 
 @cache
 def resource(name: str, package: str = "conclave.reports") -> str:
-    """The text of a file of a package, such as ``page.css``, without indentation: every page holds it."""
+    """Return a package file such as ``page.css``, with indentation stripped to keep pages small."""
     text = files(package).joinpath(name).read_text(encoding="utf-8")
     return "".join(f"{line.strip()}\n" for line in text.splitlines())

@@ -1,4 +1,4 @@
-"""Which lines of the author's Python ran in each step of a trace, and the text of the methods they stand in."""
+"""Finds the lines of the model's source that each step of a trace executes."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ from conclave.runs.words import place_words
 
 @dataclass(frozen=True)
 class MethodSource:
-    """The source of a method: its name, file, number of its first line, and its lines, without common indentation."""
+    """The dedented source of a method, which starts at line ``first`` of ``file``."""
 
     name: str
     file: str
@@ -32,87 +32,85 @@ class MethodSource:
 
     @property
     def place(self) -> str:
-        """Where it stands, briefly."""
         return place_words(Position(self.file, self.first, 1))
 
 
 @dataclass(frozen=True)
 class Ran:
-    """The lines of one method that ran in a step, by their numbers in the file."""
+    """The line numbers of one method that a step executed."""
 
     method: MethodSource
     lines: frozenset[int]
 
 
 class SourceLines:
-    """Runs steps once more, with an eye on the lines of the model."""
+    """Re-executes steps under ``sys.settrace`` to record the model's lines."""
 
     def __init__(self, model: Model) -> None:
         self._interpreter = Interpreter(model)
         self._methods = _methods_of(classes_of(model) if has_tables(model) else [type(model)])
 
     def of_trace(self, trace: Trace) -> list[tuple[Ran, ...]]:
-        """For each step of the trace, the methods that ran, in the order in which they were entered."""
         return [self.of_step(step) for step in trace]
 
     def of_step(self, step: TraceStep) -> tuple[Ran, ...]:
-        """The methods that ran in a step; none for what a link does by itself, or where there is no source to read."""
+        """Return the methods that a step executed, in order of entry; none for link steps or without source."""
         if step.rule.action is not Action.METHOD or step.rule.function is None:
             return ()
         seen = self._lines_of(step, inspect.unwrap(step.rule.function).__code__)
-        found: dict[MethodSource, set[int]] = {}
+        by_method: dict[MethodSource, set[int]] = {}
         for file, line in seen:
             method = self._method_at(file, line)
             if method is not None:
-                found.setdefault(method, set()).add(line)
-        return tuple(Ran(method, frozenset(lines)) for method, lines in found.items())
+                by_method.setdefault(method, set()).add(line)
+        return tuple(Ran(method, frozenset(lines)) for method, lines in by_method.items())
 
     def _method_at(self, file: str, line: int) -> MethodSource | None:
-        """The innermost method that holds a line."""
-        holders = [m for m in self._methods if m.file == file and m.first <= line < m.first + len(m.lines)]
-        return min(holders, key=lambda method: len(method.lines), default=None)
+        """Return the innermost method that contains a line."""
+        enclosing = [m for m in self._methods if m.file == file and m.first <= line < m.first + len(m.lines)]
+        return min(enclosing, key=lambda method: len(method.lines), default=None)
 
     def _lines_of(self, step: TraceStep, start: CodeType) -> dict[tuple[str, int], None]:
-        """Lines in the order of their first run: those of the rule and of what model code calls directly."""
+        """Return the lines of the rule and of the model code that it calls directly, in order of first execution."""
         files = {method.file for method in self._methods}
         seen: dict[tuple[str, int], None] = {}
-        followed: set[FrameType] = set()
+        traced: set[FrameType] = set()
         model = self._interpreter.model
 
-        def follow(frame: FrameType, event: str, argument: Any) -> Any:
+        def trace_function(frame: FrameType, event: str, argument: Any) -> Any:
             code = frame.f_code
             if event == "call":
-                is_called = frame.f_back in followed or has_tables(model)
+                is_called = frame.f_back in traced or has_tables(model)
                 if code is not start and not (is_called and code.co_filename in files):
                     return None
-                followed.add(frame)
+                traced.add(frame)
             elif event == "line":
                 seen.setdefault((code.co_filename, frame.f_lineno))
-            return follow
+            return trace_function
 
         perform = partial(self._interpreter.perform, step.before, step.step)
-        with ready_for(model, step) if has_tables(model) else nullcontext(perform) as take:
-            before = sys.gettrace()
-            sys.settrace(follow)
+        with ready_for(model, step) if has_tables(model) else nullcontext(perform) as execute:
+            previous = sys.gettrace()
+            sys.settrace(trace_function)
             try:
-                take()
+                execute()
             finally:
-                sys.settrace(before)
+                sys.settrace(previous)
         return seen
 
 
 def _methods_of(classes: Sequence[type]) -> list[MethodSource]:
-    """Every method that classes and their bases define, but for ``Model`` and ``Actor``, if its source can be read."""
-    found = []
-    for base in dict.fromkeys(base for one in classes for base in one.__mro__):
+    """Return the source of each method of the classes and their bases, excluding ``Model`` and ``Actor``."""
+    methods = []
+    for base in dict.fromkeys(base for cls in classes for base in cls.__mro__):
         if base in (*Model.__mro__, Actor):
             continue
         for value in vars(base).values():
             if inspect.isfunction(value):
                 method = _method_of(value)
                 if method is not None:
-                    found.append(method)
-    return found
+                    methods.append(method)
+    return methods
 
 
 @lru_cache(maxsize=1000)

@@ -1,4 +1,4 @@
-"""``--report FILE.html`` of suites: the verdict matrix, each cell of which leads to its evidence, in one page."""
+"""The HTML report of suites: a matrix of verdicts, each linked to its evidence."""
 
 from __future__ import annotations
 
@@ -15,14 +15,14 @@ from conclave.reports.suite_rows import SuiteRow, by_model, properties_of, warni
 from conclave.runs.verdict import Outcome, Verdict
 
 _MOST_MODELS = 10
-"""Each takes some 50 KB."""
+"""Each embedded explorer adds about 50 KB."""
 
 
 _TITLE = "What is claimed, and what was found"
 
 
 def suite_report(rows: Sequence[SuiteRow]) -> str:
-    """The page about suites. What differs from its expectation is outlined and says so in words."""
+    """Return the page, with unexpected results highlighted and explained."""
     properties = properties_of(rows)
     ids = [evidence_ids(row.run, f"{k + 1}-") if row.run is not None else [] for k, row in enumerate(rows)]
     explorers = _explorers(rows)
@@ -34,54 +34,54 @@ def suite_report(rows: Sequence[SuiteRow]) -> str:
         _matrix(rows, properties, ids),
         _key(rows),
         _sections(rows, ids, explorers),
-        *(one.markup for one in explorers if one is not None),
+        *(explorer.markup for explorer in explorers if explorer is not None),
     )
     return page(f"{_TITLE}: Conclave", body, report_script(), framed=scripts_of(*explorers))
 
 
 def _explorers(rows: Sequence[SuiteRow]) -> list[Explorer | None]:
-    """How to leave the runs of each row. The page holds the models of the first rows that are not as expected."""
-    held = [k for k, row in enumerate(rows) if not row.as_expected][:_MOST_MODELS]
+    """Return each row's explorer. Only the first few unexpected rows embed a page."""
+    embedded = [k for k, row in enumerate(rows) if not row.as_expected][:_MOST_MODELS]
     return [
-        None if row.run is None else explorer_of(row.run, f"explorer-{k + 1}", is_held=k in held)
+        None if row.run is None else explorer_of(row.run, f"explorer-{k + 1}", is_held=k in embedded)
         for k, row in enumerate(rows)
     ]
 
 
 def _matrix(rows: Sequence[SuiteRow], properties: list[str], ids: list[list[str]]) -> Markup:
     head = element("tr", element("th", "configuration"), *(element("th", name, scope="col") for name in properties))
-    place = {id(row): k for k, row in enumerate(rows)}
+    index = {id(row): k for k, row in enumerate(rows)}
     bodies = []
-    for model, of_model in by_model(rows):
+    for model, model_rows in by_model(rows):
         band = element("tr", element("th", model, colspan=len(properties) + 1, class_="algorithm"))
-        lines = [_line(row, properties, ids[place[id(row)]]) for row in of_model]
+        lines = [_line(row, properties, ids[index[id(row)]]) for row in model_rows]
         bodies.append(element("tbody", band, *lines))
     return element("div", element("table", element("thead", head), *bodies, class_="matrix"), class_="wide high")
 
 
 def _line(row: SuiteRow, properties: list[str], ids: list[str]) -> Markup:
     name = element("th", row.name, element("div", row.environment, class_="muted small"), scope="row")
-    others = row.other_differences()
-    if others:
-        told = join(element("div", f"≠ {words}", class_="difference") for words in others)
-        name = element("th", row.name, element("div", row.environment, class_="muted small"), told, scope="row")
+    differences = row.other_differences()
+    if differences:
+        notes = join(element("div", f"≠ {text}", class_="difference") for text in differences)
+        name = element("th", row.name, element("div", row.environment, class_="muted small"), notes, scope="row")
     if row.run is None:
         return element("tr", name, element("td", f"! {row.mistake}", colspan=len(properties), class_="difference"))
-    found = {v.property: (v, identity) for v, identity in zip(row.verdicts, ids, strict=True)}
-    return element("tr", name, *(_cell(row, *found[name]) if name in found else _absent() for name in properties))
+    cells = {v.property: (v, id_) for v, id_ in zip(row.verdicts, ids, strict=True)}
+    return element("tr", name, *(_cell(row, *cells[name]) if name in cells else _absent() for name in properties))
 
 
 def _absent() -> Markup:
     return element("td", element("span", "–", title="not asked of this model"), class_="muted")
 
 
-def _cell(row: SuiteRow, verdict: Verdict, identity: str) -> Markup:
+def _cell(row: SuiteRow, verdict: Verdict, section_id: str) -> Markup:
     differences = row.differences_of(verdict.property)
     steps = element("div", _length(verdict), class_="muted small") if verdict.trace is not None else ""
-    told = join(element("div", f"≠ {words}", class_="difference") for words in differences)
+    notes = join(element("div", f"≠ {text}", class_="difference") for text in differences)
     hint = row.because.get(verdict.property) or verdict.reason or verdict.vacuous or verdict.scope
-    badge = mark(verdict, href=f"#{identity}", expected=not differences, title=hint)
-    return element("td", badge, steps, told, data_evidence=identity)
+    badge = mark(verdict, href=f"#{section_id}", expected=not differences, title=hint)
+    return element("td", badge, steps, notes, data_evidence=section_id)
 
 
 def _length(verdict: Verdict) -> str:
@@ -93,16 +93,15 @@ def _length(verdict: Verdict) -> str:
 
 
 def _key(rows: Sequence[SuiteRow]) -> Markup:
-    """What the signs mean, as far as they occur."""
-    found = dict.fromkeys(verdict.outcome for row in rows for verdict in row.verdicts)
-    words = {
+    seen = dict.fromkeys(verdict.outcome for row in rows for verdict in row.verdicts)
+    meaning = {
         Outcome.HOLDS: "in every run",
         Outcome.VIOLATED: "follow the link to the run that breaks it; red where nobody expected that",
         Outcome.UNKNOWN: "not decided",
         Outcome.MODEL_ERROR: "the model itself goes wrong",
     }
     parts = [
-        element("span", mark(outcome, expected=True), " ", words[outcome]) for outcome in words if outcome in found
+        element("span", mark(outcome, expected=True), " ", meaning[outcome]) for outcome in meaning if outcome in seen
     ]
     if any(not row.as_expected for row in rows):
         parts.append(element("span", element("span", "≠", class_="difference"), " differs from what is expected"))
@@ -110,50 +109,50 @@ def _key(rows: Sequence[SuiteRow]) -> Markup:
 
 
 def _sections(rows: Sequence[SuiteRow], ids: list[list[str]], explorers: list[Explorer | None]) -> Markup:
-    """A section for every cell. A run that refutes several properties of a row is drawn once, and referred to.
+    """Return a section for each cell. A trace shared by several properties of a row is drawn once and linked.
 
-    What the sections of a row say is packed together, since most of it is the same.
+    The bodies of a row are compressed together, because they are mostly identical.
     """
     parts: list[Markup] = []
     first = _first(rows)
     for k, row in enumerate(rows):
         drawn: dict[Any, tuple[str, str]] = {}
         bodies: list[Markup] = []
-        for verdict, identity in zip(row.verdicts, ids[k], strict=True):
-            same = None
+        for verdict, section_id in zip(row.verdicts, ids[k], strict=True):
+            same_run = None
             if verdict.trace is not None:
                 key = (verdict.trace.initial, *verdict.trace.names, verdict.trace.loop_start)
-                same = drawn.get(key)
-                drawn.setdefault(key, (identity, verdict.property))
+                same_run = drawn.get(key)
+                drawn.setdefault(key, (section_id, verdict.property))
             parts.append(
                 evidence_section(
                     verdict,
-                    identity,
+                    section_id,
                     first=(k, verdict.property) == first,
                     heading=f"{row.title}: {verdict.property}",
                     expected=not row.differences_of(verdict.property),
                     bundle=f"bundle-{k + 1}",
                 )
             )
-            body = evidence_body(verdict, identity, explorers[k], _extra(row, verdict), same)
-            bodies.append(element("div", body, data_of=identity))
+            body = evidence_body(verdict, section_id, explorers[k], _extra(row, verdict), same_run)
+            bodies.append(element("div", body, data_of=section_id))
         parts.append(element("div", packed(join(bodies)), id=f"bundle-{k + 1}", hidden=True))
     return join(parts)
 
 
 def _extra(row: SuiteRow, verdict: Verdict) -> Markup:
     expected = row.expected_of(verdict.property)
-    differs = row.differences_of(verdict.property)
-    words = join(element("p", f"≠ {text}", class_="difference") for text in differs)
-    if not differs and expected is not Outcome.HOLDS:
+    differences = row.differences_of(verdict.property)
+    notes = join(element("p", f"≠ {text}", class_="difference") for text in differences)
+    if not differences and expected is not Outcome.HOLDS:
         because = row.because.get(verdict.property, "")
-        words = paragraph(f"Expected: {expected.marked}{f', {because}' if because else ''}", "muted")
-    size = run_figures(row.run) if row.run is not None and verdict.trace is None else Markup("")
-    return join([element("p", row.environment, class_="muted mono") if row.environment else "", words, size])
+        notes = paragraph(f"Expected: {expected.marked}{f', {because}' if because else ''}", "muted")
+    statistics = run_figures(row.run) if row.run is not None and verdict.trace is None else Markup("")
+    return join([element("p", row.environment, class_="muted mono") if row.environment else "", notes, statistics])
 
 
 def _first(rows: Sequence[SuiteRow]) -> tuple[int, str] | None:
-    """What is in view when the page opens: the first difference with a run to look at, or else any run."""
+    """Return the row and property to show first, preferring differences and then verdicts with a trace."""
     ranks = [
         (not row.differences_of(verdict.property), verdict.trace is None, k, verdict.property)
         for k, row in enumerate(rows)

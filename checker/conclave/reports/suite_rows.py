@@ -1,4 +1,4 @@
-"""What reports of suites take: a row for each configuration, with what was expected and what was found."""
+"""The input of suite reports: one row of expected and actual results per configuration."""
 
 from __future__ import annotations
 
@@ -14,12 +14,15 @@ from conclave.runs.verdict import Outcome, Run, Verdict
 
 @dataclass(frozen=True)
 class SuiteRow:
-    """One configuration of one algorithm.
+    """The result of one configuration of one algorithm.
 
-    model: the algorithm. name: the configuration's own name. environment: its parameters in words ("n=3, at most 1
-    crash"). expected: by property; what is missing is expected to hold. run: None where a mistake stopped everything,
-    which ``mistake`` then tells. differences: what differs, and in which words; what differs is a property, a size, a
-    rule, or ``counterexample to`` a property. because: by property, why the expectation is what it is.
+    environment: the parameters as text, such as "n=3, at most 1 crash".
+    expected: the expected outcome by property; the default is HOLDS.
+    run: the result, or None if the check failed with the message ``mistake``.
+    differences: (subject, message) pairs. A subject is a property, a size, a rule or ``counterexample to`` a property.
+    because: the reason for each expectation, by property.
+    mistake_at: the position of the mistake, if it is in the model.
+    position: the position of the configuration in its suite file.
     """
 
     model: str
@@ -31,61 +34,51 @@ class SuiteRow:
     mistake: str = ""
     because: Mapping[str, str] = field(default_factory=dict)
     mistake_at: Position | None = None
-    """Where the mistake is, if it is one in the model."""
     position: Position | None = None
-    """Where the configuration stands in its suite."""
 
     @property
     def title(self) -> str:
-        """``bully, one crash``."""
         return f"{self.model}, {self.name}"
 
     @property
     def as_expected(self) -> bool:
-        """Whether nothing differs."""
         return not self.differences and not self.mistake
 
     @property
     def verdicts(self) -> tuple[Verdict, ...]:
-        """What was found; nothing where a mistake stopped everything."""
         return () if self.run is None else self.run.verdicts
 
     def expected_of(self, name: str) -> Outcome:
-        """What is expected of a property."""
         return self.expected.get(name, Outcome.HOLDS)
 
     def differences_of(self, name: str) -> list[str]:
-        """The differences that concern a property."""
-        return [words for what, words in self.differences if _concerns(what, name)]
+        return [text for subject, text in self.differences if _concerns(subject, name)]
 
     def other_differences(self) -> list[str]:
-        """The differences that concern no property: sizes and rules."""
+        """Return the differences in sizes and rules, which concern no property."""
         names = [verdict.property for verdict in self.verdicts]
-        return [words for what, words in self.differences if not any(_concerns(what, name) for name in names)]
+        return [text for subject, text in self.differences if not any(_concerns(subject, name) for name in names)]
 
 
-def _concerns(what: str, name: str) -> bool:
-    return what in (name, f"counterexample to {name}")
+def _concerns(subject: str, name: str) -> bool:
+    return subject in (name, f"counterexample to {name}")
 
 
 def properties_of(rows: Sequence[SuiteRow]) -> list[str]:
-    """The properties of all rows, in the order in which they first occur."""
+    """Return the properties of all rows, in order of first occurrence."""
     return list(dict.fromkeys(verdict.property for row in rows for verdict in row.verdicts))
 
 
 def warnings_in(rows: Sequence[SuiteRow]) -> tuple[ModelWarning, ...]:
-    """The warnings about the models of all rows, each once."""
     return distinct(warning for row in rows if row.run is not None for warning in row.run.warnings)
 
 
 def by_model(rows: Sequence[SuiteRow]) -> Iterator[tuple[str, list[SuiteRow]]]:
-    """The rows of each algorithm, in the order in which algorithms first occur."""
     for model in dict.fromkeys(row.model for row in rows):
         yield model, [row for row in rows if row.model == model]
 
 
 def words_of(rows: Sequence[SuiteRow]) -> str:
-    """The outcome in a sentence."""
     verdicts = sum(len(row.verdicts) for row in rows)
     failed = [row for row in rows if not row.as_expected]
     count = f"{len(rows)} configurations, {grouped(verdicts)} verdicts"
@@ -95,7 +88,7 @@ def words_of(rows: Sequence[SuiteRow]) -> str:
 
 
 def position_of(verdict: Verdict, run: Run) -> Position | None:
-    """The line to look at: of the verdict, of the fault, of the rule of the last step, or else of the model."""
+    """Return the most relevant source position: of the verdict, the model error, the last rule, or the model."""
     trace = verdict.trace
     if verdict.position is not None:
         return verdict.position

@@ -1,4 +1,4 @@
-"""A trace in words, for a terminal: numbered steps, each with what it sent and what it changed."""
+"""Formats a trace for the terminal as numbered steps, each with its messages and state changes."""
 
 from __future__ import annotations
 
@@ -21,19 +21,15 @@ from conclave.runs.words import (
 
 
 def trace_text(trace: Trace, width: int | None = None) -> str:
-    """The trace, one step after another, in the words of the model.
-
-    Lines are broken at ``width`` columns; None leaves them as long as they are. Every state is told by what changed;
-    what only counts the faults that are left is not told.
-    """
-    return "\n".join(line for text, hang in _lines(trace) for line in _wrapped(text, hang, width))
+    """Format a trace, wrapped at ``width`` columns unless that is None. Changes of fault budgets are omitted."""
+    return "\n".join(line for text, hanging_indent in _lines(trace) for line in _wrapped(text, hanging_indent, width))
 
 
 def _lines(trace: Trace) -> Iterator[tuple[str, int]]:
-    """Lines, each with the columns by which its continuations are indented."""
-    cuts = _cut_lines(trace)
+    """Yield each line with the indentation of its continuation lines."""
+    partitions = _cut_lines(trace)
     lines = [(name, value) for name, value in initial_lines(trace) if name not in told_by_cuts(trace.model)]
-    lines += [("cut off", cuts[0])] if 0 in cuts else []
+    lines += [("cut off", partitions[0])] if 0 in partitions else []
     yield "initially" if lines else "initially: every variable has its first value", 0
     column = min(max((len(name) for name, _ in lines), default=0), 24)
     for name, value in lines:
@@ -43,42 +39,42 @@ def _lines(trace: Trace) -> Iterator[tuple[str, int]]:
         if trace.loop_start == step.number - 1:
             yield "loop:", 0
         yield from _step_lines(trace, step, margin)
-        if step.number in cuts:
-            yield f"{'':{margin + 6}}cut off: {cuts[step.number]}", margin + 8
+        if step.number in partitions:
+            yield f"{'':{margin + 6}}cut off: {partitions[step.number]}", margin + 8
     if trace.loop_start is not None:
         yield loop_words(trace), 0
     if trace.aside:
         yield aside_words(trace), 0
     if trace.fault is not None:
-        place = f"{trace.fault.position}: " if trace.fault.position else ""
-        yield printable(f"model error: {place}{trace.fault.problem}"), 4
+        location = f"{trace.fault.position}: " if trace.fault.position else ""
+        yield printable(f"model error: {location}{trace.fault.problem}"), 4
     if trace.remark:
         yield trace.remark, 0
 
 
 def _cut_lines(trace: Trace) -> dict[int, str]:
-    """By the number of a step, who is cut off from whom since then."""
-    cuts = cuts_of(trace)
+    """Map each step that changes the network's connectivity to the new partition label."""
+    spans = cuts_of(trace)
     last = len(trace.states) - 1
-    healed = {cut.last + 1: "none" for cut in cuts if cut.last < last}
-    return healed | {cut.first: cut.words for cut in cuts}
+    healed = {span.last + 1: "none" for span in spans if span.last < last}
+    return healed | {span.first: span.words for span in spans}
 
 
 def _step_lines(trace: Trace, step: TraceStep, margin: int) -> Iterator[tuple[str, int]]:
     indent = margin + 2
     kind = kind_words(step)
-    words = f"{f'{kind}: ' if kind else ''}{step_words(trace.model, step)}"
-    yield f"{step.number:>{margin}}  {f'({words})' if step.number in trace.aside else words}", indent + 4
+    text = f"{f'{kind}: ' if kind else ''}{step_words(trace.model, step)}"
+    yield f"{step.number:>{margin}}  {f'({text})' if step.number in trace.aside else text}", indent + 4
     if step.number in trace.aside:
         return
     for line in step.output:
         yield printable(f"{'':{indent}}    {line}"), indent + 8
     for message in step.sent:
         yield f"{'':{indent}}    {sent_words(trace.model, message)}", indent + 6
-    passed = budget_names(trace.model) | told_by_cuts(trace.model)
+    hidden = budget_names(trace.model) | told_by_cuts(trace.model)
     is_tick = step.rule.timing is Timing.TICK
     for change in step.changes:
-        if change.variable in passed or (is_tick and change.after != "0"):  # every timer that runs goes down by one
+        if change.variable in hidden or (is_tick and change.after != "0"):  # Show only the timers that expire.
             continue
         yield printable(f"{'':{indent}}    {change.place}: {change.before} → {change.after}"), indent + 6
 
@@ -86,8 +82,8 @@ def _step_lines(trace: Trace, step: TraceStep, margin: int) -> Iterator[tuple[st
 def _wrapped(text: str, hang: int, width: int | None) -> list[str]:
     if width is None or len(text) <= width:
         return [text]
-    start = " " * (len(text) - len(text.lstrip()))
+    first = " " * (len(text) - len(text.lstrip()))
     hang = min(hang, max(width // 2, 0))
     return textwrap.wrap(
-        text.lstrip(), max(width, hang + 8), initial_indent=start, subsequent_indent=" " * hang, break_on_hyphens=False
+        text.lstrip(), max(width, hang + 8), initial_indent=first, subsequent_indent=" " * hang, break_on_hyphens=False
     )

@@ -1,4 +1,4 @@
-"""What the script of a page needs to know of a trace, as plain data."""
+"""Serializes a trace for the player script of a page."""
 
 from __future__ import annotations
 
@@ -22,17 +22,16 @@ from conclave.runs.words import (
 
 
 def trace_data(flow: Flow, is_whole: bool = False) -> dict[str, Any]:
-    """The steps of a trace, its states, its messages, and the source that ran.
+    """Return the steps, states, messages and executed source lines of a trace.
 
-    ``table``, ``is_whole``: see ``StateTable.as_data``. ``methods``: each once; a step names them by
-    number, with its lines.
+    Steps refer to ``methods`` by index. For ``table`` and ``is_whole``, see ``StateTable.as_data``.
     """
     trace = flow.trace
     model = trace.model
     methods: dict[MethodSource, int] = {}
     steps = []
-    for step, ran in zip(trace, SourceLines(model).of_trace(trace), strict=True):
-        source = [[methods.setdefault(part.method, len(methods)), sorted(part.lines)] for part in ran]
+    for step, executed in zip(trace, SourceLines(model).of_trace(trace), strict=True):
+        source = [[methods.setdefault(entry.method, len(methods)), sorted(entry.lines)] for entry in executed]
         steps.append(_step_data(flow, step) | {"source": source})
     return {
         "steps": steps,
@@ -70,6 +69,6 @@ def _step_data(flow: Flow, step: TraceStep) -> dict[str, Any]:
         "events": events + dropped,
     }
     if step.fault is not None:
-        place = f"{step.fault.position}: " if step.fault.position else ""
-        data["fault"] = printable(f"{place}{step.fault.problem}")
+        location = f"{step.fault.position}: " if step.fault.position else ""
+        data["fault"] = printable(f"{location}{step.fault.problem}")
     return data

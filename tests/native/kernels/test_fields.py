@@ -73,7 +73,7 @@ def test_kernels_and_python_see_the_same() -> None:
     assert (before.weight, wagon.weight) == (110, -3)
 
 
-def test_places() -> None:
+def test_offsets() -> None:
     """A number that many threads write has a line of the cache to itself, and a struct of lines fills them."""
     places = {name: field.place for name, field in Wagon.fields.items()}
     assert places["loads"] == 1 and places["wheels"] == 4
@@ -119,7 +119,7 @@ def writes_a_whole_array(cart: Cart, loads: Longs) -> int:
         (writes_a_whole_array, "written part by part"),
     ],
 )
-def test_what_is_refused(function: Callable[..., Any], problem: str) -> None:
+def test_invalid_struct_use_is_rejected(function: Callable[..., Any], problem: str) -> None:
     with pytest.raises(KernelError, match=problem):
         assembly([Kernel(function), Kernel(drive), Kernel(drive_wagon)])
 

@@ -271,7 +271,7 @@ def reads_nothing(a: int) -> int:
     return a + unknown  # type: ignore[name-defined]  # noqa: F821
 
 
-def test_what_is_refused() -> None:
+def test_unsupported_constructs_are_rejected() -> None:
     assert "Word where int is needed" in refused(mixes)
     assert "abs is neither" in refused(calls_python)
     assert "no FloorDiv" in refused(divides)

@@ -41,7 +41,7 @@ def test_compiled_once(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, code: by
     assert len(list(library.cached().parent.iterdir())) == 1, "little work starts no optimizer"
 
 
-def test_a_search_changes_over_to_better_code(monkeypatch: pytest.MonkeyPatch, code: bytes) -> None:
+def test_search_switches_to_optimized_code(monkeypatch: pytest.MonkeyPatch, code: bytes) -> None:
     """Bully has 862 states with three nodes, whichever code finds them."""
     answers = iter([None, None, code])
     kernels = library.Kernels(code, lambda: next(answers))
@@ -97,7 +97,7 @@ def test_no_directory_for_the_cache(tmp_path: Path, monkeypatch: pytest.MonkeyPa
         assert library.load_kernels().rename(0, 8, 0, 0, 0, 8) == 0
 
 
-def test_other_sources_are_other_code(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_changed_sources_change_the_cache_key(monkeypatch: pytest.MonkeyPatch) -> None:
     before = library.cached()
     original = Path.read_bytes
     monkeypatch.setattr(Path, "read_bytes", lambda path: original(path) + b" ")

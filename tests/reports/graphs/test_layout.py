@@ -46,13 +46,13 @@ def test_nothing_overlaps_and_lines_end_at_their_nodes(drawn: tuple[int, list[tu
         assert len(route.points) % 3 == 1
 
 
-def test_steps_lead_down_where_they_do_not_go_round() -> None:
+def test_edges_point_down_except_in_cycles() -> None:
     places = by_levels(graph(4, [(0, 1), (0, 2), (2, 1), (1, 3)]), Sizes((40.0, 24.0), [(0.0, 0.0)] * 4)).places
     heights = [y for _, y in places]
     assert heights[0] < heights[2] < heights[1] < heights[3]
 
 
-def test_graphviz_that_fails_is_done_without(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_falls_back_if_graphviz_fails(monkeypatch: pytest.MonkeyPatch) -> None:
     one, sizes = graph(2, [(0, 1)]), Sizes((40.0, 24.0), [(0.0, 0.0)])
 
     def fails(*_: object, **__: object) -> None:

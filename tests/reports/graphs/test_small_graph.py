@@ -29,7 +29,7 @@ def hasty() -> SmallGraph:
     return reachable_graph(Hasty(n=2, crashes=1), "hasty n=2 crashes=1")
 
 
-def test_the_graph_is_that_of_the_model() -> None:
+def test_graph_matches_the_model() -> None:
     interpreter = Interpreter(Hasty(n=2, crashes=1))
     numbers = {state: k for k, state in enumerate(hasty().states)}
     assert len(numbers) == len(hasty().nodes)
@@ -39,7 +39,7 @@ def test_the_graph_is_that_of_the_model() -> None:
     assert {e.rule for e in hasty().edges if e.is_fault} == {"crash"}
 
 
-def test_figures_known_from_outside() -> None:
+def test_sizes_match_independent_counts() -> None:
     """Chang and Roberts, three nodes, every order of identities, counted by SPIN, TLC and Rumur."""
     graph = reachable_graph(ChangRoberts(n=3))
     terminal = sum(node.is_terminal for node in graph.nodes)
@@ -51,7 +51,7 @@ def test_a_graph_that_is_too_large_is_refused() -> None:
         reachable_graph(Hasty(n=2), most=20)
 
 
-def test_folding_by_who_leads() -> None:
+def test_folding_by_leader() -> None:
     folded = fold(hasty())
     assert sum(node.count for node in folded.nodes) == len(hasty().nodes)
     assert {node.group for node in folded.nodes} == {"nobody leads", "0 leads", "1 leads", "0 and 1 lead"}
@@ -62,7 +62,7 @@ def test_folding_by_who_leads() -> None:
     assert not any(edge.source == edge.target for edge in folded.edges)
 
 
-def test_folding_by_anything() -> None:
+def test_folding_by_a_custom_key() -> None:
     folded = fold(hasty(), lambda number, node: "first" if number == 0 else "rest")
     assert [node.count for node in folded.nodes] == [1, len(hasty().nodes) - 1]
 
@@ -97,7 +97,7 @@ def test_the_picture_shows_every_state_and_step() -> None:
     assert sum(name.startswith("node") for name in groups) == len(graph.nodes) + swatches
 
 
-def test_a_larger_graph_is_folded_by_what_is_on_its_way() -> None:
+def test_larger_graph_is_folded_by_messages_in_transit() -> None:
     picture = small_graph_svg(reachable_graph(ChangRoberts(n=3)))
     shown = re.findall(r"<text[^>]*>([^<]*\(\d+\))</text>", picture)
     assert sorted(shown) == [
@@ -139,7 +139,7 @@ return all.flatMap(([e, a], k) => all.slice(k + 1)
         lambda: reachable_graph(Bully(n=3)),
     ],
 )
-def test_nothing_hides_anything(
+def test_nothing_overlaps(
     make: Callable[[], SmallGraph], program: str, chromium: Browser, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     found = shutil.which(program)

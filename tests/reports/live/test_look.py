@@ -34,13 +34,13 @@ def test_the_next_election() -> None:
     assert again.steps == ["ask(i=1)", "win(i=1)"]
 
 
-def test_what_never_comes_is_known_after_looking_everywhere() -> None:
+def test_unreachable_goal_gives_an_exhaustive_result() -> None:
     walk = Walk(Hasty(n=2))
     found = look(walk, walk.initial[0], lambda state: False, 60)
     assert (found.steps, found.whole, found.looked) == (None, True, len(reachable_graph(Hasty(n=2)).nodes))
 
 
-def test_patience_ends() -> None:
+def test_search_stops_at_its_limit() -> None:
     walk = Walk(Hasty(n=4))
     found = look(walk, walk.initial[0], lambda state: False, 60, most=100)
     assert (found.steps, found.whole) == (None, False)
@@ -48,7 +48,7 @@ def test_patience_ends() -> None:
     assert look(walk, walk.initial[0], lambda state: False, 0).whole is False
 
 
-def test_a_predicate_that_cannot_be_told_is_neither_true_nor_false() -> None:
+def test_predicate_with_a_model_error_is_neither_true_nor_false() -> None:
     walk = Walk(Hasty(n=2))
 
     def fails(model: Hasty) -> bool:

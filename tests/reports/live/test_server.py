@@ -79,7 +79,7 @@ def test_nothing_lets_other_pages_read(server: LiveServer) -> None:
         assert headers["Cross-Origin-Resource-Policy"] == "same-origin"
 
 
-def test_what_is_no_question_is_refused(server: LiveServer) -> None:
+def test_malformed_requests_are_refused(server: LiveServer) -> None:
     path = f"/{server.token}/run"
     assert request(server, "POST", path, b"not json")[0] == 400
     assert request(server, "POST", path, b"[]")[0] == 400
@@ -116,7 +116,7 @@ def test_other_methods_and_protocols_get_a_line(server: LiveServer, capfd: pytes
     assert capfd.readouterr().err == ""
 
 
-def test_who_goes_away_leaves_the_terminal_quiet(server: LiveServer, capfd: pytest.CaptureFixture[str]) -> None:
+def test_client_disconnect_prints_nothing(server: LiveServer, capfd: pytest.CaptureFixture[str]) -> None:
     for _ in range(20):
         for data in (
             b"",
@@ -131,7 +131,7 @@ def test_who_goes_away_leaves_the_terminal_quiet(server: LiveServer, capfd: pyte
     assert capfd.readouterr().err == ""
 
 
-def test_a_defect_is_told_to_the_page(server: LiveServer, capfd: pytest.CaptureFixture[str]) -> None:
+def test_internal_error_is_reported_to_the_page(server: LiveServer, capfd: pytest.CaptureFixture[str]) -> None:
     def fails(model: Hasty) -> bool:
         raise SystemError("out of order")
 
@@ -159,7 +159,7 @@ def exchanged(server: LiveServer, data: bytes) -> str:
             return answer.read().decode()
 
 
-def test_answers(server: LiveServer) -> None:
+def test_responses(server: LiveServer) -> None:
     start = asked(server, "start")
     assert start["initial"] == ["the initial state"]
     assert start["predicates"][0] == "uniqueness"
@@ -180,7 +180,7 @@ def test_answers(server: LiveServer) -> None:
     assert run["picture"].startswith("<svg")
 
 
-def test_what_is_violated_is_told() -> None:
+def test_violations_are_reported() -> None:
     """A property of quiescent states is asked where only faults are enabled."""
     model = Hasty(n=3)
     session = Session(model, state_properties(model))
@@ -216,7 +216,7 @@ def test_searches(server: LiveServer) -> None:
         ("search", {}, "what to search for"),
     ],
 )
-def test_problems_are_told(server: LiveServer, question: str, data: dict[str, Any], words: str) -> None:
+def test_usage_errors_are_reported(server: LiveServer, question: str, data: dict[str, Any], words: str) -> None:
     assert words in asked(server, question, **data)["problem"]
 
 

@@ -12,7 +12,7 @@ from conclave.runs.interpreter import Interpreter
 from tests.reports.examples import Hasty, two_leaders
 
 
-def test_what_is_possible() -> None:
+def test_enabled_steps() -> None:
     walk = Walk(Hasty(n=3, crashes=1))
     trace = walk.trace(0, ["ask(i=0)", "crash(i=2)"])
     possible = walk.possible(trace.states[-1])
@@ -29,7 +29,7 @@ def test_what_is_possible() -> None:
     assert win["doc"] == "Nobody has objected so far."
 
 
-def test_a_run_by_its_names() -> None:
+def test_trace_from_step_names() -> None:
     assert Walk(Hasty(n=3)).trace(0, two_leaders().names).states == two_leaders().states
 
 
@@ -42,12 +42,12 @@ def test_a_run_by_its_names() -> None:
         (-1, [], "no initial state -1"),
     ],
 )
-def test_a_run_that_there_is_not(initial: int, names: list[str], words: str) -> None:
+def test_invalid_trace_is_rejected(initial: int, names: list[str], words: str) -> None:
     with pytest.raises(UsageError, match=words):
         Walk(Hasty(n=2)).trace(initial, names)
 
 
-def test_initial_states_are_told_apart() -> None:
+def test_initial_states_have_distinct_descriptions() -> None:
     walk = Walk(ChangRoberts(n=3))
     words = walk.initial_words()
     assert len(words) == len(set(words)) == 6

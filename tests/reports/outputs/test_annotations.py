@@ -28,7 +28,7 @@ def test_a_violation_points_at_the_rule_of_its_last_step() -> None:
     assert second.startswith(f"::error file=tests/reports/examples.py,line={line_of('class Hasty')},title=hasty")
 
 
-def test_a_model_error_points_at_the_line_that_went_wrong() -> None:
+def test_model_error_points_at_its_line() -> None:
     (line,) = annotation_lines([erring()])
     sends = [k for k, text in enumerate(Path(examples.__file__).read_text().splitlines(), 1) if "Kind.WON" in text]
     assert f"line={sends[0]}," in line

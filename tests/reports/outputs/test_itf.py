@@ -103,7 +103,7 @@ def test_itf_py_reads_a_trace() -> None:
     assert (leader[1].tag, leader[1].value, leader[2].is_some) == ("Some", 1, False)
 
 
-def test_a_lasso_leads_back_without_telling_a_state_twice() -> None:
+def test_lasso_does_not_repeat_its_loop_state() -> None:
     model = Hasty(n=2, crashes=UNLIMITED, restarts=UNLIMITED)
     told = json.loads(trace_itf(run(model, "crash(i=1)", "crash(i=0)", "restart(i=0)", loop_start=1)))
     assert told["loop"] == 1
@@ -117,7 +117,7 @@ def test_a_run_that_stays_in_its_last_state_loops_there() -> None:
     assert (told["loop"], len(told["states"])) == (2, 3)
 
 
-def test_a_model_error_is_told_apart_from_the_states() -> None:
+def test_model_error_is_reported_in_the_metadata() -> None:
     trace = run(Hasty(n=2, duplicates=UNLIMITED), "ask(i=0)", "duplicate", "duplicate", "win(i=0)")
     told = json.loads(trace_itf(trace))
     assert len(told["states"]) == 4

@@ -25,7 +25,7 @@ def test_expected_refutations_pass_and_differences_fail() -> None:
     ]
 
 
-def test_a_failure_tells_the_run() -> None:
+def test_failure_includes_the_trace() -> None:
     top = ElementTree.fromstring(junit_xml([differing()]))
     failure = next(top.iter("failure"))
     assert failure.get("message") == "uniqueness: expected holds, found violated"

@@ -13,7 +13,7 @@ from conclave.reports.sequence.labels import Area, Point
 BOXES = [Area(100 * k, 44 * row, 100 * k + 70, 44 * row + 26) for k in range(4) for row in range(12)]
 
 
-def test_straight_where_nothing_is_in_the_way() -> None:
+def test_straight_without_obstacles() -> None:
     assert route(Point(0, 0), Point(100, 50), [Area(0, 60, 100, 80)]) == (Point(0, 0), Point(100, 50))
 
 

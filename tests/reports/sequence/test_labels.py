@@ -13,14 +13,14 @@ def test_labels_collide_where_they_overlap() -> None:
     assert not one.area.grown(2).overlaps(Label("abc", Point(0, 30), "middle").area)
 
 
-def test_a_label_hits_what_it_reaches_into() -> None:
+def test_label_collides_with_overlapping_areas() -> None:
     label = Label("abc", Point(0, 10), "start")
     assert label.area.overlaps(Area(10, 0, 50, 5))
     assert not label.area.overlaps(Area(30, 0, 50, 5))
     assert not label.area.overlaps(Area(10, 20, 50, 25))
 
 
-def test_a_label_takes_the_place_of_all_its_lines() -> None:
+def test_label_area_covers_all_lines() -> None:
     one, two = Label("abc", Point(0, 10), "end").area, Label("abc\nabcdef", Point(0, 10), "end").area
     assert (two.top, two.right) == (one.top, one.right)
     assert two.bottom - one.bottom == LABEL_LINE
@@ -38,7 +38,7 @@ def test_a_line_crosses_an_area_where_it_runs_through_its_inside() -> None:
     assert not area.is_crossed(Point(5, -20), Point(5, -10))
 
 
-def test_ground_is_free_where_nothing_is_taken_and_no_line_runs() -> None:
+def test_area_is_free_without_boxes_and_lines() -> None:
     ground = Ground()
     ground.take(Area(0, 0, 10, 100))
     ground.draw((Point(20, 0), Point(20, 300), Point(200, 300)))

@@ -36,14 +36,14 @@ def test_nothing_overlaps_in_crowded_runs(n: int, seed: int, room: float) -> Non
 
 
 @pytest.mark.parametrize("n", [2, 3, 5, 7])
-def test_lanes_shrink_to_the_room_that_there_is(n: int) -> None:
+def test_lanes_shrink_to_the_available_width(n: int) -> None:
     assert crowded(n, 1).width <= WIDE
     if n <= 4:
         assert crowded(n, 1, NARROW).width <= NARROW + 1
 
 
 @pytest.mark.parametrize("seed", range(6))
-def test_arrows_lead_from_the_sending_to_the_receipt(seed: int) -> None:
+def test_arrows_lead_from_send_to_receive(seed: int) -> None:
     layout = crowded(4, seed)
     for line in layout.lines:
         arrow = line.arrows[0]
@@ -72,7 +72,7 @@ def test_messages_received_are_always_labelled() -> None:
             assert line.label is not None
 
 
-def test_a_message_takes_the_place_of_the_rule_that_takes_it() -> None:
+def test_message_label_replaces_the_rule_name() -> None:
     trace = run(Hostile(), f"say(i={'x' * 120}, j=<", "on_word")
     assert layout_of(flow_of(trace)).boxes[2].text == ""
     wide = busy_run(2, 1)
@@ -80,7 +80,7 @@ def test_a_message_takes_the_place_of_the_rule_that_takes_it() -> None:
     assert all(layout_of(flow_of(wide)).boxes[number].text for number in taking)
 
 
-def test_long_names_are_cut_and_told_whole_in_the_tooltip() -> None:
+def test_long_names_are_truncated_but_complete_in_the_tooltip() -> None:
     trace = run(Hostile(), f"say(i={'x' * 120}, j=<", "on_word")
     flow = flow_of(trace)
     layout = layout_of(flow)
@@ -97,7 +97,7 @@ def test_names_of_rules_take_two_lines_in_narrow_lanes() -> None:
     assert layout_of(flow_of(trace), room=NARROW).boxes[1].text == "suspect_\nwrongly 2"
 
 
-def test_where_there_is_no_room_idle_nodes_have_no_lane() -> None:
+def test_idle_lanes_are_dropped_in_narrow_diagrams() -> None:
     flow = flow_of(run(Hasty(n=7, crashes=1), "ask(i=6)", "crash(i=1)"))
     assert len(layout_of(flow).flow.lanes) == 7
     assert layout_of(flow, room=NARROW).flow.lanes == (1, 6)

@@ -29,7 +29,7 @@ class Ticking(Clocks):
 
 @given(st.integers(2, 7), st.integers(0, 10**6), st.integers(1, 30), st.booleans())
 @settings(max_examples=15, deadline=None)
-def test_whatever_happens_no_words_are_in_the_way_of_anything(n: int, seed: int, steps: int, folded: bool) -> None:
+def test_labels_never_overlap_anything(n: int, seed: int, steps: int, folded: bool) -> None:
     for picture in drawn(busy_run(n, seed, steps), folded):
         assert troubles(picture) == []
 
@@ -54,23 +54,23 @@ def test_time_passes_behind_messages(n: int, seed: int) -> None:
         ('<g class="across"><line x1="0" x2="99" y1="18" y2="18"/></g>', "across is behind"),
     ],
 )
-def test_the_measure_finds_what_is_wrong(drawing: str, trouble: str) -> None:
+def test_overlap_checker_detects_overlaps(drawing: str, trouble: str) -> None:
     words = '<text class="message" x="10" y="20">word</text>'
     found = troubles(f'<svg width="100" height="100">{words}{drawing}</svg>')
     assert (trouble in " ".join(found)) if trouble else found == []
 
 
-def test_messages_that_vanish_together_say_so_once() -> None:
+def test_vanished_broadcast_has_one_label() -> None:
     trace = run(Hasty(n=5, crashes=3), "crash(i=1)", "crash(i=2)", "crash(i=4)", "ask(i=0)")
     assert sequence_svg(trace).count(">ASK, who=0</text>") == 1
 
 
 @pytest.mark.parametrize("n", [3, 5])
-def test_a_message_is_doubled_on_its_way(n: int) -> None:
+def test_duplication_is_marked_on_the_arrow(n: int) -> None:
     trace = run(Hasty(n=n, duplicates=UNLIMITED), f"ask(i={n - 2})", "duplicate", f"on_message(i={n - 1}")
     assert sequence_svg(trace).count(">doubled</text>") == 1
 
 
-def test_a_picture_in_no_room_at_all_is_a_picture_too() -> None:
+def test_zero_width_still_gives_a_diagram() -> None:
     for trace in (run(Hasty(n=3)), two_leaders()):
         assert troubles(draw(flow_of(trace), "✗ violated", room=0).body) == []

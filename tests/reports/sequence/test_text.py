@@ -61,7 +61,7 @@ def test_the_whole_diagram_of_a_run() -> None:
     ]
 
 
-def test_a_message_that_needs_the_room_says_what_the_step_is() -> None:
+def test_long_message_label_replaces_the_step_label() -> None:
     trace = run(
         Hasty(n=2), "ask(i=0)", "on_message(i=1", "ask(i=1)", "win(i=1)", "on_message(i=0, sender=1, message=(kind=NO"
     )
@@ -102,7 +102,7 @@ class Crowd(Model):
         pass
 
 
-def test_in_a_crowd_only_who_does_something_has_a_lane() -> None:
+def test_idle_parties_of_a_large_model_have_no_lane() -> None:
     names = diagram_text(run(Crowd(), "speak", "hear"), 70).splitlines()[0].split()
     assert names == ["node", "7", "node", "98"]
 
@@ -126,7 +126,7 @@ class Named(Model):
         self.x[k] = False
 
 
-def test_steps_stand_where_their_rules_say() -> None:
+def test_steps_are_drawn_on_the_lane_of_their_subject() -> None:
     assert diagram_text(run(Named(), "put(slot=3, i=1)", "rest(k=3)", "come(k=4)"), 65).splitlines()[:5] == [
         "            node 0              node 1              node 4",
         "               │                   │                   │",
@@ -142,7 +142,7 @@ def test_two_leaders_at_a_glance() -> None:
 
 @pytest.mark.parametrize("width", [50, 80, 123])
 @pytest.mark.parametrize("n", [2, 5])
-def test_it_keeps_within_its_width(width: int, n: int) -> None:
+def test_diagram_fits_its_width(width: int, n: int) -> None:
     for seed in range(5):
         trace = busy_run(n, seed)
         lines = diagram_text(trace, width).splitlines()
@@ -150,7 +150,7 @@ def test_it_keeps_within_its_width(width: int, n: int) -> None:
         assert max(map(cell_len, lanes)) <= width
 
 
-def test_words_where_the_lanes_do_not_fit() -> None:
+def test_falls_back_to_a_step_list_if_lanes_do_not_fit() -> None:
     assert diagram_text(two_leaders(), 25) == trace_text(two_leaders(), 25)
 
 
@@ -175,7 +175,7 @@ class Wide(Model):
         self.net.send(i, i, i)
 
 
-def test_wide_names_keep_the_lanes_straight_and_others_steer_nothing() -> None:
+def test_wide_characters_align_and_control_characters_are_escaped() -> None:
     text = diagram_text(run(Wide(), "speak(i=長"), 40)
     assert "\x1b" not in text
     last = [line for line in text.splitlines() if line.endswith("│")]
@@ -199,7 +199,7 @@ class Nap(Clocks):
         self.sleep[i] = 0
 
 
-def test_time_passes_across_all_lanes_and_what_is_done_to_a_node_stands_on_its_own() -> None:
+def test_ticks_span_all_lanes_and_faults_use_the_lane_of_their_target() -> None:
     trace = run(Nap(n=3), "lie_down(i=0)", "tick", "be_woken(i=0)")
     assert diagram_text(trace, 50).splitlines()[:5] == [
         "         node 0         node 1         node 2",
@@ -211,7 +211,7 @@ def test_time_passes_across_all_lanes_and_what_is_done_to_a_node_stands_on_its_o
     assert sequence_svg(trace).count(">tick</text>") == 1
 
 
-def test_all_that_a_message_says_is_read_in_narrow_lanes() -> None:
+def test_message_contents_are_complete_in_narrow_lanes() -> None:
     trace = busy_run(4, 2)
     text = diagram_text(trace, 60)
     for arrow in flow_of(trace).arrows:
@@ -219,7 +219,7 @@ def test_all_that_a_message_says_is_read_in_narrow_lanes() -> None:
     assert "…" not in text
 
 
-def test_steps_that_have_no_part_stand_in_parentheses() -> None:
+def test_irrelevant_steps_are_in_parentheses() -> None:
     text = diagram_text(replace(two_leaders(), aside=frozenset({2})), 60)
     assert [line[:5].strip() for line in text.splitlines()[2:6]] == ["1", "(2)", "3", "4"]
 
@@ -251,6 +251,6 @@ def test_names_of_rules_reach_into_other_lanes_rather_than_being_cut() -> None:
     ]
 
 
-def test_names_of_narrow_lanes_stand_in_two_lines() -> None:
+def test_names_of_narrow_lanes_wrap() -> None:
     names = diagram_text(run(Chatty(n=11), "say_something_to_itself(i=0"), 82).splitlines()[:2]
     assert [line.split() for line in names] == [["node"] * 11, [*"0123456789", "10"]]

@@ -39,7 +39,7 @@ return boxes.flatMap(([one, a], k) => boxes.slice(k + 1)
 
 
 @pytest.mark.parametrize(("width", "n"), [(1280, 4), (390, 3)])
-def test_words_touch_nothing_in_a_crowded_run(chromium: Browser, tmp_path: Path, width: int, n: int) -> None:
+def test_labels_do_not_overlap_in_a_crowded_run(chromium: Browser, tmp_path: Path, width: int, n: int) -> None:
     trace = busy_run(n, seed=1, steps=30)
     chromium.size(width, 900)
     opened_at(chromium, tmp_path / "page.html", trace.model, *trace.names)
@@ -56,12 +56,12 @@ def test_a_run_that_is_back_in_an_earlier_state_is_a_loop(chromium: Browser, tmp
     assert "steps 3 to 4 can repeat forever" in " ".join(texts(chromium, ".ending"))
 
 
-def test_a_violation_is_told_under_the_step_that_brings_it(chromium: Browser, tmp_path: Path) -> None:
+def test_violation_is_reported_under_its_step(chromium: Browser, tmp_path: Path) -> None:
     opened_at(chromium, tmp_path / "page.html", Hasty(n=2), "ask(i=0)", "win(i=0)", "ask(i=1)", "win(i=1)")
     assert texts(chromium, ".ending.bad") == ["✗ uniqueness violated here"]
 
 
-def test_who_is_cut_off_or_paused(chromium: Browser, tmp_path: Path) -> None:
+def test_partitions_and_pauses(chromium: Browser, tmp_path: Path) -> None:
     opened_at(chromium, tmp_path / "page.html", Hasty(n=3, partitions=1), "partition(apart=1)", "ask(i=0)")
     assert texts(chromium, "text.cut-words") == ["cut off", "0 | 1, 2"]
     opened_at(chromium, tmp_path / "page.html", Lease(n=2, pauses=1), "pause(i=0)")

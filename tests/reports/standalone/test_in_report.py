@@ -42,6 +42,6 @@ def test_a_report_names_the_command_where_it_does_not_hold_the_model(monkeypatch
     assert "conclave explore hasty n=3" in page
 
 
-def test_the_page_of_suites_holds_the_models_that_differ_from_what_is_expected() -> None:
+def test_suite_page_embeds_the_models_with_unexpected_results() -> None:
     page = suite_report([as_expected(), differing(), mistaken(), erring()])
     assert re.findall(r'id="explorer-(\d)"', page) == ["2", "4"]

@@ -49,7 +49,7 @@ def told(page: str) -> list[object]:
 
 
 @pytest.mark.parametrize("name", ELECTIONS)
-def test_the_page_says_what_holds_of_the_model(name: str) -> None:
+def test_page_reports_the_verdicts_of_the_model(name: str) -> None:
     stored = (DOCS / "play" / f"{name}.html").read_text()
     assert told(stored) == told(written(name)), AGAIN
 

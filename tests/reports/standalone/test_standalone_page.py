@@ -105,7 +105,7 @@ def test_instances_logs_and_wide_sets_are_shown_as_in_python(chromium: Browser, 
     assert any("Answer(" in name for name in names)
 
 
-def test_a_property_is_false_only_where_it_is_asked(chromium: Browser, tmp_path: Path) -> None:
+def test_property_is_false_only_in_its_scope(chromium: Browser, tmp_path: Path) -> None:
     opened(chromium, tmp_path / "page.html", Hasty, n=2)
     assert "agreement" not in asked(chromium, "next", {"initial": 0, "steps": []})["violated"]
     found = asked(
@@ -174,7 +174,7 @@ class Growing(Model):
         self.term[i] = max(term, self.term[i])
 
 
-def test_endless_numbers_are_shown_as_they_grow(chromium: Browser, tmp_path: Path) -> None:
+def test_unbounded_counters_show_their_actual_values(chromium: Browser, tmp_path: Path) -> None:
     opened(chromium, tmp_path / "page.html", Growing)
     steps = ["grow(i=0)", "grow(i=1)", "grow(i=0)", "grow(i=1)"]
     table = asked(chromium, "run", {"initial": 0, "steps": steps})["data"]["table"]
@@ -187,7 +187,7 @@ def test_a_model_with_too_many_steps_is_refused(monkeypatch: pytest.MonkeyPatch)
         explore(Hasty, n=2)
 
 
-def test_a_run_that_refutes_a_claim_about_runs_can_be_played(chromium: Browser, tmp_path: Path) -> None:
+def test_temporal_counterexample_can_be_played(chromium: Browser, tmp_path: Path) -> None:
     opened(chromium, tmp_path / "page.html", Behind)
     (found,) = [one for one in asked(chromium, "check", {})["verdicts"] if one["property"] == "catches up"]
     assert found["outcome"] == "violated"
@@ -219,7 +219,7 @@ class Bounded(Model):
         self.number += 1
 
 
-def test_a_horizon_is_no_step_and_never_is_not_said_there(chromium: Browser, tmp_path: Path) -> None:
+def test_horizon_is_no_step_and_makes_searches_inconclusive(chromium: Browser, tmp_path: Path) -> None:
     opened(chromium, tmp_path / "page.html", Bounded)
     for steps, enabled in (([], ["grow()", "jump()"]), (["grow()"], ["grow()"]), (["grow()", "grow()"], [])):
         found = asked(chromium, "next", {"initial": 0, "steps": steps})
@@ -247,7 +247,7 @@ class Many(Model):
         return self.number < 600
 
 
-def test_a_page_without_all_initial_states_says_what_holds_in_all(chromium: Browser, tmp_path: Path) -> None:
+def test_page_without_all_initial_states_reports_verdicts_for_all(chromium: Browser, tmp_path: Path) -> None:
     opened(chromium, tmp_path / "page.html", Many)
     told = {one["property"]: one["outcome"] for one in asked(chromium, "check", {})["verdicts"]}
     assert told == {"small": "violated", "below": "holds"}

@@ -1,8 +1,8 @@
-"""Structs of the kernel language: fields of 64 bits that kernels and Python know by the same names.
+"""Struct declarations shared by kernels and Python, with 64-bit fields.
 
-A struct is declared once, as a class with a type for each field: a number, an array, another struct, or ``Structs`` of
-these one behind the other; all but numbers are kept as addresses. Kernels write ``shard.states``, and so does Python,
-of memory that it has described: ``Shard(memory).states``.
+A struct is a class that annotates each field as a number, an array, another struct or ``Structs`` (an array of
+structs). All but numbers are stored as addresses. A kernel accesses a field as ``shard.states``, Python as
+``Shard(memory).states``.
 """
 
 from __future__ import annotations
@@ -14,12 +14,17 @@ if TYPE_CHECKING:
     import numpy as np
     from numpy.typing import NDArray
 
-_LINE = 8  # words of a line of the cache
+_LINE = 8
 
 
 @dataclass(frozen=True)
 class Field:
-    """place: in words. kind: its type, as it is written. count: of numbers that stand there themselves, or 0."""
+    """The descriptor of a struct field.
+
+    offset: its position in words.
+    type_name: its annotation.
+    count: the length of an inline array, or 0.
+    """
 
     place: int
     kind: str
@@ -43,35 +48,35 @@ class _Placed:
 
 
 def inside(count: int) -> Any:
-    """For an array that is no address: so many numbers stand in the struct itself."""
+    """Declare an array of ``count`` words that is stored in the struct itself."""
     return _Placed(count)
 
 
 def on_a_line() -> Any:
-    """For a number that many threads write: it has a line of the cache to itself."""
+    """Declare a field with its own cache line, to avoid false sharing between threads."""
     return _Placed(has_line=True)
 
 
 class Struct:
-    """A struct at an address. One that is derived from another has the fields of that first, and may stand for it."""
+    """A struct at an address. A subclass starts with the fields of its base and can be passed in its place."""
 
     fields: ClassVar[dict[str, Field]] = {}
     size: ClassVar[int] = 0
-    """How many numbers it takes."""
+    """The size in words."""
     bytes: ClassVar[int] = 0
     memory: Any
     address: int
 
     def __init_subclass__(cls, lines: bool = False) -> None:
-        """lines: it takes whole lines of the cache."""
-        cls.fields, place = dict(cls.fields), cls.size
-        for name, kind in cls.__annotations__.items():
-            placed = cls.__dict__.get(name, _Placed())
-            place = _next_line(place) if placed.has_line else place
-            cls.fields[name] = Field(place, kind, placed.count)
+        """Lay out the fields. If ``lines`` is set, pad the struct to whole cache lines."""
+        cls.fields, offset = dict(cls.fields), cls.size
+        for name, type_name in cls.__annotations__.items():
+            options = cls.__dict__.get(name, _Placed())
+            offset = _next_line(offset) if options.has_line else offset
+            cls.fields[name] = Field(offset, type_name, options.count)
             setattr(cls, name, cls.fields[name])
-            place = _next_line(place + 1) if placed.has_line else place + max(1, placed.count)
-        cls.size = _next_line(place) if lines else place
+            offset = _next_line(offset + 1) if options.has_line else offset + max(1, options.count)
+        cls.size = _next_line(offset) if lines else offset
         cls.bytes = 8 * cls.size
         if cls.__name__ in structs:
             raise TypeError(f"there are two structs {cls.__name__}, and kernels know them by their names")
@@ -79,15 +84,15 @@ class Struct:
 
     @classmethod
     def new(cls, **values: Any) -> Self:
-        """A struct with memory of its own."""
+        """Allocate a zeroed struct and set the given fields."""
         import numpy as np
 
-        made = cls(np.zeros(cls.size, np.int64))
-        made.set(**values)
-        return made
+        struct = cls(np.zeros(cls.size, np.int64))
+        struct.set(**values)
+        return struct
 
     def __init__(self, memory: NDArray[np.int64] | int) -> None:
-        """memory: ``size`` numbers; in kernels an address."""
+        """Wrap an array of ``size`` words or, in a kernel, an address."""
         self.__dict__.update(memory=memory, address=as_number(memory))
 
     def __int__(self) -> int:
@@ -99,11 +104,10 @@ class Struct:
         super().__setattr__(name, value)
 
     def copy(self) -> Self:
-        """The same in memory of its own."""
         return type(self)(self.memory.copy())
 
     def set(self, **values: Any) -> None:
-        """Write fields; arrays stand for their addresses."""
+        """Set fields. Arrays are stored as their addresses."""
         for name, value in values.items():
             setattr(self, name, value)
 
@@ -112,25 +116,25 @@ _SIGN = 1 << 63
 _WORD = (1 << 64) - 1
 
 structs: dict[str, type[Struct]] = {}
-"""All structs by name."""
+"""The registry of all struct classes, by name."""
 
 S = TypeVar("S", bound=Struct)
 
 
 class Structs(Generic[S]):
-    """Structs one behind the other."""
+    """A contiguous array of structs."""
 
-    def __getitem__(self, place: int) -> S:
+    def __getitem__(self, index: int) -> S:
         raise NotImplementedError
 
 
 def as_number(value: Any) -> int:
-    """What a kernel is given for a value: the address of an array or of a struct, or the number that it is."""
+    """Convert a kernel argument to an integer. Arrays and structs become their addresses."""
     if isinstance(value, (int, Struct)):
         return int(value)
     array = getattr(value, "ctypes", None)
     return int(value if array is None else array.data)
 
 
-def _next_line(place: int) -> int:
-    return -(-place // _LINE) * _LINE
+def _next_line(offset: int) -> int:
+    return -(-offset // _LINE) * _LINE

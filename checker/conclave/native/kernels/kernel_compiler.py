@@ -1,7 +1,7 @@
-"""Kernels to LLVM assembly: a direct translation, all cleverness is left to LLVM.
+"""Translates kernels directly to LLVM IR and leaves all optimization to LLVM.
 
-Local variables live in stack slots, which LLVM turns into registers. The compiler is our own since loading Numba would
-take a quarter of a second of every start; loading compiled kernels takes milliseconds.
+Locals live in stack slots, which LLVM promotes to registers. Numba is not used because importing it would add a quarter
+of a second to every start, while loading compiled kernels takes milliseconds.
 """
 
 from __future__ import annotations
@@ -46,17 +46,17 @@ _PYTHON: dict[type, Callable[[int, int], int]] = {
 
 
 def _llvm(kind: str) -> str:
-    """A type as LLVM has it: arrays and structs are addresses."""
+    """Return the LLVM type of a kernel type. Arrays and structs are ``i64`` addresses."""
     return "i1" if kind == BOOL else "i64"
 
 
 class KernelError(Exception):
-    """A kernel uses what its language does not have."""
+    """A kernel uses a construct that the kernel language does not support."""
 
 
 @dataclass(frozen=True)
 class KernelValue:
-    """An LLVM value with its type; a literal is not decided between ``int`` and ``Word`` yet."""
+    """An LLVM value and its kernel type. A literal can still become ``int`` or ``Word``."""
 
     text: str
     type: str
@@ -64,7 +64,7 @@ class KernelValue:
 
 @dataclass(frozen=True)
 class KernelPlace:
-    """Where a value of a type is in memory: a number of so many bits, or an array or a struct as a whole."""
+    """A memory location that holds an integer of ``bits`` bits or, if ``is_aggregate``, an inline array or struct."""
 
     pointer: str
     type: str
@@ -75,14 +75,14 @@ class KernelPlace:
 
 @dataclass(frozen=True)
 class Signature:
-    """The types of a kernel or an operation; no result, one, or several."""
+    """The argument and result types of a kernel or intrinsic."""
 
     arguments: tuple[str, ...]
     results: tuple[str, ...]
 
     @property
     def llvm(self) -> str:
-        """The result as an LLVM type."""
+        """The LLVM return type."""
         if not self.results:
             return "void"
         if len(self.results) == 1:
@@ -103,33 +103,33 @@ def _signature(function: Callable[..., Any]) -> Signature:
     return Signature(tuple(hints[name] for name in names), results)
 
 
-def assembly(chosen: Sequence[Kernel]) -> str:
-    """Kernels as one LLVM module. Raises ``KernelError`` for what their language does not have."""
-    known = {kernel.name: _signature(kernel.function) for kernel in chosen}
-    if len(known) != len(chosen):
+def assembly(kernels: Sequence[Kernel]) -> str:
+    """Translate kernels to one LLVM module, or raise ``KernelError``."""
+    signatures = {kernel.name: _signature(kernel.function) for kernel in kernels}
+    if len(signatures) != len(kernels):
         raise KernelError("two kernels have the same name")
     operations = {name: _signature(getattr(kernel_machine, name)) for name in kernel_machine.operations}
-    parts = [_Translator(kernel, known, operations).text() for kernel in chosen]
+    parts = [_Translator(kernel, signatures, operations).text() for kernel in kernels]
     return kernel_machine.DECLARATIONS + "\n".join(parts)
 
 
 @cache
 def _definitions(file: str) -> dict[int, ast.FunctionDef]:
-    """The functions of a file, at any depth, by their first line."""
-    found, waiting = {}, list(ast.parse(Path(file).read_bytes()).body)
-    for node in waiting:
+    """Return the function definitions of a file, including nested ones, by first line."""
+    definitions, worklist = {}, list(ast.parse(Path(file).read_bytes()).body)
+    for node in worklist:
         if isinstance(node, ast.FunctionDef):
-            found[min([node.lineno, *(one.lineno for one in node.decorator_list)])] = node
-        waiting += getattr(node, "body", ())
-    return found
+            definitions[min([node.lineno, *(decorator.lineno for decorator in node.decorator_list)])] = node
+        worklist += getattr(node, "body", ())
+    return definitions
 
 
 class _Translator:
-    """One kernel being translated."""
+    """Translates one kernel."""
 
-    def __init__(self, kernel: Kernel, known: dict[str, Signature], operations: dict[str, Signature]) -> None:
-        self.function, self.kernel, self.known, self.operations = kernel.function, kernel, known, operations
-        self.signature = known[kernel.name]
+    def __init__(self, kernel: Kernel, signatures: dict[str, Signature], operations: dict[str, Signature]) -> None:
+        self.function, self.kernel, self.known, self.operations = kernel.function, kernel, signatures, operations
+        self.signature = signatures[kernel.name]
         self.slots: dict[str, str] = {}
         self.allocations: list[str] = []
         self.lines: list[str] = []
@@ -138,7 +138,6 @@ class _Translator:
         self.ended = False
 
     def text(self) -> str:
-        """The kernel as LLVM assembly."""
         code = self.function.__code__
         tree = _definitions(code.co_filename)[code.co_firstlineno]
         arguments = []
@@ -156,7 +155,7 @@ class _Translator:
         header += f" {self.kernel.hint}"
         return "\n".join([header + " {", "entry.:", *self.allocations, *self.lines, "}", ""])
 
-    # Writing
+    # Emitting instructions
 
     def name(self) -> str:
         self.fresh += 1
@@ -179,8 +178,8 @@ class _Translator:
         self.do(f"br label %{label}")
         self.ended = True
 
-    def branch(self, condition: KernelValue, yes: str, no: str) -> None:
-        self.do(f"br i1 {condition.text}, label %{yes}, label %{no}")
+    def branch(self, condition: KernelValue, if_true: str, if_false: str) -> None:
+        self.do(f"br i1 {condition.text}, label %{if_true}, label %{if_false}")
         self.ended = True
 
     def start(self, label: str) -> None:
@@ -197,9 +196,9 @@ class _Translator:
         value = self.as_type(value, self.slots[name], node)
         self.do(f"store {_llvm(value.type)} {value.text}, ptr %slot.{name}")
 
-    def fail(self, node: ast.AST, problem: str) -> KernelError:
+    def fail(self, node: ast.AST, message: str) -> KernelError:
         line = getattr(node, "lineno", 0)
-        return KernelError(f"{self.function.__module__}.{self.function.__name__}, line {line}: {problem}")
+        return KernelError(f"{self.function.__module__}.{self.function.__name__}, line {line}: {message}")
 
     def as_type(self, value: KernelValue, kind: str, node: ast.AST) -> KernelValue:
         is_derived = value.type in structs and kind in structs and issubclass(structs[value.type], structs[kind])
@@ -246,18 +245,18 @@ class _Translator:
         if isinstance(target, ast.Name):
             self.assign(target.id, self.expression(value), target)
         elif isinstance(target, ast.Tuple):
-            found = self.results(value)
-            for part, one in zip(target.elts, found, strict=True):
+            results = self.results(value)
+            for part, result in zip(target.elts, results, strict=True):
                 assert isinstance(part, ast.Name)
-                self.assign(part.id, one, part)
+                self.assign(part.id, result, part)
         else:
-            wanted = self.expression(value)
-            self.write(self.place(target), wanted, target)
+            rhs = self.expression(value)
+            self.write(self.place(target), rhs, target)
 
     # Memory
 
     def place(self, node: ast.expr) -> KernelPlace:
-        """Where a field of a struct is, or an element of an array."""
+        """Translate a struct field or array element to its memory location."""
         if isinstance(node, ast.Attribute):
             struct = self.expression(node.value)
             field = structs[struct.type].fields.get(node.attr) if struct.type in structs else None
@@ -266,31 +265,30 @@ class _Translator:
             return KernelPlace(self.pointer(struct, "i64", str(field.place)), field.kind, is_whole=field.count > 0)
         if not isinstance(node, ast.Subscript):
             raise self.fail(node, "only variables, elements of arrays and fields can be assigned")
-        array, number = self.expression(node.value), self.as_type(self.expression(node.slice), INT, node).text
+        array, index = self.expression(node.value), self.as_type(self.expression(node.slice), INT, node).text
         if array.type.startswith(_MANY):
             name = array.type[len(_MANY) : -1]
-            return KernelPlace(self.pointer(array, f"[{structs[name].bytes} x i8]", number), name, is_whole=True)
+            return KernelPlace(self.pointer(array, f"[{structs[name].bytes} x i8]", index), name, is_whole=True)
         if array.type not in arrays:
             raise self.fail(node, f"{array.type} has no elements")
         kind = arrays[array.type]
-        return KernelPlace(self.pointer(array, f"i{kind.bits}", number), kind.element, kind.bits, kind.is_signed)
+        return KernelPlace(self.pointer(array, f"i{kind.bits}", index), kind.element, kind.bits, kind.is_signed)
 
-    def pointer(self, begin: KernelValue, kind: str, number: str) -> str:
-        """A pointer to one of the values of an LLVM type that begin at an address."""
-        first = self.value(f"inttoptr i64 {begin.text} to ptr", INT)
-        return self.value(f"getelementptr {kind}, ptr {first.text}, i64 {number}", INT).text
+    def pointer(self, base: KernelValue, kind: str, index: str) -> str:
+        base_pointer = self.value(f"inttoptr i64 {base.text} to ptr", INT)
+        return self.value(f"getelementptr {kind}, ptr {base_pointer.text}, i64 {index}", INT).text
 
     def content(self, place: KernelPlace) -> KernelValue:
-        """What is at a place; what stands there itself is its address."""
+        """Load a value. An aggregate evaluates to its address."""
         if place.is_whole:
             return self.value(f"ptrtoint ptr {place.pointer} to i64", place.type)
-        found = self.value(f"load i{place.bits}, ptr {place.pointer}, align {place.bits // 8}", place.type)
+        loaded = self.value(f"load i{place.bits}, ptr {place.pointer}, align {place.bits // 8}", place.type)
         if place.bits == 64:
-            return found
-        return self.value(f"{'sext' if place.is_signed else 'zext'} i{place.bits} {found.text} to i64", place.type)
+            return loaded
+        return self.value(f"{'sext' if place.is_signed else 'zext'} i{place.bits} {loaded.text} to i64", place.type)
 
     def write(self, place: KernelPlace, value: KernelValue, node: ast.AST) -> None:
-        """Write to a place: the lower bits of a number."""
+        """Store a value, truncated to the width of the location."""
         if place.is_whole:
             raise self.fail(node, "arrays and structs are written part by part")
         value = self.as_type(value, place.type, node)
@@ -299,34 +297,34 @@ class _Translator:
         self.do(f"store i{place.bits} {value.text}, ptr {place.pointer}, align {place.bits // 8}")
 
     def condition(self, node: ast.If) -> None:
-        yes, no, after = self.label(), self.label(), self.label()
-        self.branch(self.truth(node.test), yes, no)
-        self.start(yes)
+        then_label, else_label, after = self.label(), self.label(), self.label()
+        self.branch(self.truth(node.test), then_label, else_label)
+        self.start(then_label)
         self.block(node.body)
-        first_ended = self.ended
+        then_terminated = self.ended
         if not self.ended:
             self.jump(after)
-        self.start(no)
+        self.start(else_label)
         self.block(node.orelse)
-        if not (first_ended and self.ended):
+        if not (then_terminated and self.ended):
             self.start(after)
 
     def loop(self, node: ast.While) -> None:
-        again, body, after = self.label(), self.label(), self.label()
-        self.start(again)
-        endless = isinstance(node.test, ast.Constant) and node.test.value is True
-        if endless:
+        header, body, after = self.label(), self.label(), self.label()
+        self.start(header)
+        is_infinite = isinstance(node.test, ast.Constant) and node.test.value is True
+        if is_infinite:
             self.jump(body)
         else:
             self.branch(self.truth(node.test), body, after)
         self.start(body)
-        self.loops.append((again, after))
+        self.loops.append((header, after))
         self.block(node.body)
         self.loops.pop()
         if not self.ended:
-            self.jump(again)
+            self.jump(header)
         self.start(after)
-        if endless and not any(isinstance(one, ast.Break) for part in node.body for one in ast.walk(part)):
+        if is_infinite and not any(isinstance(child, ast.Break) for part in node.body for child in ast.walk(part)):
             self.do("unreachable")
             self.ended = True
 
@@ -340,20 +338,20 @@ class _Translator:
         end = bounds[1] if len(bounds) > 1 else bounds[0]
         step = bounds[2] if len(bounds) > 2 else KernelValue("1", INT)
         self.fresh += 1
-        hidden = f"count{self.fresh}"
-        self.assign(hidden, begin, node)
-        again, body, more, after = self.label(), self.label(), self.label(), self.label()
-        self.start(again)
-        count = self.read(hidden)
+        counter_slot = f"count{self.fresh}"
+        self.assign(counter_slot, begin, node)
+        header, body, latch, after = self.label(), self.label(), self.label(), self.label()
+        self.start(header)
+        count = self.read(counter_slot)
         self.branch(self.value(f"icmp slt i64 {count.text}, {end.text}", BOOL), body, after)
         self.start(body)
         self.assign(node.target.id, count, node)
-        self.loops.append((more, after))
+        self.loops.append((latch, after))
         self.block(node.body)
         self.loops.pop()
-        self.start(more)
-        self.assign(hidden, self.value(f"add i64 {self.read(hidden).text}, {step.text}", INT), node)
-        self.jump(again)
+        self.start(latch)
+        self.assign(counter_slot, self.value(f"add i64 {self.read(counter_slot).text}, {step.text}", INT), node)
+        self.jump(header)
         self.start(after)
 
     def leave(self, node: ast.Return) -> None:
@@ -365,13 +363,13 @@ class _Translator:
             self.do(f"ret {_llvm(value.type)} {value.text}")
         else:
             assert isinstance(node.value, ast.Tuple)
-            whole = "poison"
+            packed = "poison"
             for k, (part, kind) in enumerate(zip(node.value.elts, results, strict=True)):
                 value = self.as_type(self.expression(part), kind, node)
-                whole = self.value(
-                    f"insertvalue {self.signature.llvm} {whole}, {_llvm(kind)} {value.text}, {k}", kind
+                packed = self.value(
+                    f"insertvalue {self.signature.llvm} {packed}, {_llvm(kind)} {value.text}, {k}", kind
                 ).text
-            self.do(f"ret {self.signature.llvm} {whole}")
+            self.do(f"ret {self.signature.llvm} {packed}")
         self.ended = True
 
     # Expressions
@@ -381,7 +379,7 @@ class _Translator:
         return self.value(f"load {_llvm(kind)}, ptr %slot.{name}", kind)
 
     def read_named(self, node: ast.Name) -> KernelValue:
-        """The value of a variable or a constant."""
+        """Load a local variable or a global integer constant."""
         if node.id in self.slots:
             return self.read(node.id)
         constant = self.function.__globals__.get(node.id)
@@ -415,8 +413,8 @@ class _Translator:
         elif isinstance(node, ast.IfExp):
             return self.choice(node)
         elif isinstance(node, ast.Call):
-            (found,) = self.results(node)
-            return found
+            (result,) = self.results(node)
+            return result
         raise self.fail(node, f"no {type(node).__name__} in kernels")
 
     def alike(self, left: KernelValue, right: KernelValue, node: ast.AST) -> tuple[KernelValue, KernelValue]:
@@ -449,20 +447,20 @@ class _Translator:
 
     def logic(self, node: ast.BoolOp) -> KernelValue:
         self.fresh += 1
-        hidden = f"truth{self.fresh}"
+        slot = f"truth{self.fresh}"
         after = self.label()
-        self.assign(hidden, self.truth(node.values[0]), node)
+        self.assign(slot, self.truth(node.values[0]), node)
         for part in node.values[1:]:
-            more = self.label()
-            before = self.read(hidden)
+            next_label = self.label()
+            so_far = self.read(slot)
             if isinstance(node.op, ast.And):
-                self.branch(before, more, after)
+                self.branch(so_far, next_label, after)
             else:
-                self.branch(before, after, more)
-            self.start(more)
-            self.assign(hidden, self.truth(part), node)
+                self.branch(so_far, after, next_label)
+            self.start(next_label)
+            self.assign(slot, self.truth(part), node)
         self.start(after)
-        return self.read(hidden)
+        return self.read(slot)
 
     def unary(self, node: ast.UnaryOp) -> KernelValue:
         value = self.expression(node.operand)
@@ -477,13 +475,13 @@ class _Translator:
         raise self.fail(node, f"no {type(node.op).__name__} in kernels")
 
     def choice(self, node: ast.IfExp) -> KernelValue:
-        risky = (ast.Call, ast.Subscript)
-        if any(isinstance(part, risky) for value in (node.body, node.orelse) for part in ast.walk(value)):
+        unsafe = (ast.Call, ast.Subscript)
+        if any(isinstance(part, unsafe) for value in (node.body, node.orelse) for part in ast.walk(value)):
             raise self.fail(node, "both values of a choice are computed, so that nothing can be called or read there")
         condition = self.truth(node.test)
-        yes, no = self.alike(self.expression(node.body), self.expression(node.orelse), node)
-        kind = _llvm(yes.type)
-        return self.value(f"select i1 {condition.text}, {kind} {yes.text}, {kind} {no.text}", yes.type)
+        if_true, if_false = self.alike(self.expression(node.body), self.expression(node.orelse), node)
+        kind = _llvm(if_true.type)
+        return self.value(f"select i1 {condition.text}, {kind} {if_true.text}, {kind} {if_false.text}", if_true.type)
 
     def results(self, node: ast.expr) -> list[KernelValue]:
         if not (isinstance(node, ast.Call) and isinstance(node.func, ast.Name)):
@@ -493,24 +491,24 @@ class _Translator:
             if not isinstance(node.args[0], ast.Attribute):
                 raise self.fail(node, "only fields have addresses")
             return [self.value(f"ptrtoint ptr {self.place(node.args[0]).pointer} to i64", INT)]
-        given = [self.expression(argument) for argument in node.args]
+        args = [self.expression(argument) for argument in node.args]
         if name in ("min", "max"):
-            left, right = self.alike(given[0], given[1], node)
-            letter = "u" if left.type == WORD else "s"
-            return [self.value(f"call i64 @llvm.{letter}{name}.i64(i64 {left.text}, i64 {right.text})", left.type)]
+            left, right = self.alike(args[0], args[1], node)
+            sign = "u" if left.type == WORD else "s"
+            return [self.value(f"call i64 @llvm.{sign}{name}.i64(i64 {left.text}, i64 {right.text})", left.type)]
         if name in arrays or name in structs:
-            return [KernelValue(self.as_type(given[0], INT, node).text, name)]
+            return [KernelValue(self.as_type(args[0], INT, node).text, name)]
         if name in ("int", "Word"):
             kind = INT if name == "int" else WORD
-            if given[0].type == BOOL:
-                return [self.value(f"zext i1 {given[0].text} to i64", kind)]
-            return [KernelValue(given[0].text, kind)]
+            if args[0].type == BOOL:
+                return [self.value(f"zext i1 {args[0].text} to i64", kind)]
+            return [KernelValue(args[0].text, kind)]
         signature = self.known.get(name) or self.operations.get(name)
         if signature is None:
             raise self.fail(node, f"{name} is neither a kernel nor an operation")
-        if len(given) != len(signature.arguments):
+        if len(args) != len(signature.arguments):
             raise self.fail(node, f"{name} takes {len(signature.arguments)} arguments")
-        values = [self.as_type(one, kind, node) for one, kind in zip(given, signature.arguments, strict=True)]
+        values = [self.as_type(arg, kind, node) for arg, kind in zip(args, signature.arguments, strict=True)]
         if name in self.operations:
             result = self.name()
             instructions = kernel_machine.operations[name].format(*(value.text for value in values), r=result)
@@ -521,16 +519,16 @@ class _Translator:
         if not signature.results:
             self.do(f"call void @{name}({arguments})")
             return []
-        whole = self.value(f"call {signature.llvm} @{name}({arguments})", signature.results[0])
+        returned = self.value(f"call {signature.llvm} @{name}({arguments})", signature.results[0])
         if len(signature.results) == 1:
-            return [whole]
+            return [returned]
         return [
-            self.value(f"extractvalue {signature.llvm} {whole.text}, {k}", kind)
+            self.value(f"extractvalue {signature.llvm} {returned.text}, {k}", kind)
             for k, kind in enumerate(signature.results)
         ]
 
 
 def _literal(value: int) -> KernelValue:
-    """Literals are kept as signed numbers."""
+    """Return a literal, wrapped to a signed 64-bit integer."""
     value &= (1 << 64) - 1
     return KernelValue(str(value - (1 << 64) if value >> 63 else value), LITERAL)

@@ -1,7 +1,7 @@
-"""What kernels can do to the machine: memory by address, calls by address, atomics, prefetch, vectors, wide arithmetic.
+"""The intrinsics of the kernel language: memory access, atomics, prefetching, SIMD and indirect calls.
 
-Each operation is declared here as a Python function, for type checkers, with the LLVM instructions that it stands for:
-``{0}``, ``{1}``, … are its arguments, ``{r}`` is the name of its result, and the names of temporary values begin so.
+Each is a Python stub for type checkers, plus a template of LLVM instructions. In a template, ``{0}``, ``{1}``, … are
+the arguments, and ``{r}`` is the result and the prefix of temporaries.
 """
 
 from __future__ import annotations
@@ -14,7 +14,7 @@ from conclave.native.kernels.kernel_language import Word
 Operation = TypeVar("Operation", bound=Callable[..., Any])
 
 operations: dict[str, str] = {}
-"""The instructions by name of the operation."""
+"""The instruction template of each intrinsic, by name."""
 
 DECLARATIONS = """\
 declare void @llvm.prefetch.p0(ptr, i32, i32, i32)
@@ -28,11 +28,11 @@ declare void @llvm.masked.store.v8i64.p0(<8 x i64>, ptr, i32, <8 x i1>)
 """
 
 _HINTS = {"x86-64": ("llvm.x86.sse2.pause", ""), "aarch64": ("llvm.aarch64.hint", "i32 1")}
-"""By kind of processor: the intrinsic that says that a thread is waiting, and what it takes."""
+"""The spin-wait intrinsic and its argument, by architecture."""
 
 
 def pause(target: str) -> str:
-    """The function that ``relax`` calls, for a kind of processor given by LLVM's name for it."""
+    """Return the IR of the function that ``spin_hint`` calls on an architecture."""
     name, argument = _HINTS.get(target, ("llvm.donothing", ""))
     return (
         f"declare void @{name}({argument.split(' ')[0]})\n"
@@ -57,62 +57,62 @@ _P = _at("{0}")
 
 @_operation(_P + "{r} = load i64, ptr {r}.p, align 8")
 def load(address: int) -> Word:  # type: ignore[empty-body]
-    """The word at an address."""
+    """Load an aligned word."""
 
 
 @_operation(_P + "store i64 {1}, ptr {r}.p, align 8")
 def store(address: int, value: Word) -> None:
-    """Write a word to an address."""
+    """Store an aligned word."""
 
 
 @_operation(_P + "{r} = load i64, ptr {r}.p, align 1")
 def load_packed(address: int) -> Word:  # type: ignore[empty-body]
-    """The eight bytes at an address that need not be that of a word."""
+    """Load a word from any address."""
 
 
 @_operation(_P + "store i64 {1}, ptr {r}.p, align 1")
 def store_packed(address: int, value: Word) -> None:
-    """Write eight bytes to an address that need not be that of a word."""
+    """Store a word at any address."""
 
 
 @_operation(_P + "{r}.v = load i32, ptr {r}.p, align 4\n{r} = zext i32 {r}.v to i64")
 def load_half(address: int) -> int:  # type: ignore[empty-body]
-    """The 32-bit word at an address, as a number that is not negative."""
+    """Load 32 bits, zero-extended."""
 
 
 @_operation("{r}.v = trunc i64 {1} to i32\n" + _P + "store i32 {r}.v, ptr {r}.p, align 4")
 def store_half(address: int, value: int) -> None:
-    """Write the lower 32 bits of a number to an address."""
+    """Store the low 32 bits of a value."""
 
 
 @_operation(_P + "{r}.v = load i8, ptr {r}.p, align 1\n{r} = zext i8 {r}.v to i64")
 def load_byte(address: int) -> int:  # type: ignore[empty-body]
-    """The byte at an address, as a number that is not negative."""
+    """Load a byte, zero-extended."""
 
 
 @_operation("{r}.v = trunc i64 {1} to i8\n" + _P + "store i8 {r}.v, ptr {r}.p, align 1")
 def store_byte(address: int, value: int) -> None:
-    """Write the lower 8 bits of a number to an address."""
+    """Store the low 8 bits of a value."""
 
 
 @_operation(_P + "{r} = load atomic i64, ptr {r}.p acquire, align 8")
 def load_shared(address: int) -> Word:  # type: ignore[empty-body]
-    """The word at an address that other threads write; all that they wrote before it can be seen."""
+    """Load a word atomically, with acquire ordering."""
 
 
 @_operation(_P + "{r}.v = load atomic i32, ptr {r}.p acquire, align 4\n{r} = zext i32 {r}.v to i64")
 def load_shared_half(address: int) -> int:  # type: ignore[empty-body]
-    """The 32-bit word at an address, in the same way, as a number that is not negative."""
+    """Load 32 bits atomically, with acquire ordering, zero-extended."""
 
 
 @_operation(_P + "store atomic i64 {1}, ptr {r}.p release, align 8")
 def store_shared(address: int, value: Word) -> None:
-    """Write a word that other threads read, after all that was written before."""
+    """Store a word atomically, with release ordering."""
 
 
 @_operation(_P + "{r} = atomicrmw add ptr {r}.p, i64 {1} acq_rel, align 8")
 def add_shared(address: int, value: int) -> int:  # type: ignore[empty-body]
-    """Add to a number that other threads change too; what it was before."""
+    """Add to a word atomically and return its previous value."""
 
 
 @_operation(
@@ -120,7 +120,7 @@ def add_shared(address: int, value: int) -> int:  # type: ignore[empty-body]
     "{r}.v = extractvalue {{ i32, i1 }} {r}.f, 0\n{r} = zext i32 {r}.v to i64"
 )
 def claim_half(address: int, value: int) -> int:  # type: ignore[empty-body]
-    """Write a 32-bit word where there is 0, in one step with the look; what was there before."""
+    """Compare-and-swap 32 bits from 0 to ``value`` and return the previous value."""
 
 
 @_operation(
@@ -128,8 +128,8 @@ def claim_half(address: int, value: int) -> int:  # type: ignore[empty-body]
     "{r}.b = load <8 x i64>, ptr {r}.q, align 8\n{r}.c = icmp ne <8 x i64> {r}.a, {r}.b\n"
     "{r}.m = bitcast <8 x i1> {r}.c to i8\n{r} = zext i8 {r}.m to i64"
 )
-def differ(one: int, other: int) -> Word:  # type: ignore[empty-body]
-    """A bit for each of the eight words at two addresses: whether they differ. All of them must be readable."""
+def differ(a: int, b: int) -> Word:  # type: ignore[empty-body]
+    """Compare eight words at ``a`` and ``b``, all of which must be readable. Bit k is set if the k-th words differ."""
 
 
 @_operation(
@@ -142,8 +142,8 @@ def differ(one: int, other: int) -> Word:  # type: ignore[empty-body]
     "{r}.n = icmp ne <8 x i64> {r}.y, zeroinitializer\n{r}.m = bitcast <8 x i1> {r}.n to i8\n"
     "{r} = zext i8 {r}.m to i64"
 )
-def differ_within(one: int, other: int, relevant: int) -> Word:  # type: ignore[empty-body]
-    """The same, where only the bits count that eight masks at an address have."""
+def differ_within(a: int, b: int, masks: int) -> Word:  # type: ignore[empty-body]
+    """Like ``compare_eight``, but compare only the bits in the eight words at ``masks``."""
 
 
 @_operation(
@@ -159,8 +159,8 @@ def copy_eight(target: int, source: int) -> None:
     "{r}.m8 = trunc i64 {2} to i8\n{r}.m = bitcast i8 {r}.m8 to <8 x i1>\n"
     "call void @llvm.masked.store.v8i64.p0(<8 x i64> {r}.a, ptr {r}.p, i32 8, <8 x i1> {r}.m)"
 )
-def copy_some(target: int, source: int, wanted: Word) -> None:
-    """Copy those of eight words that a mask has bits for; all eight must be readable."""
+def copy_some(target: int, source: int, mask: Word) -> None:
+    """Copy the words, out of eight, that ``mask`` selects. All eight must be readable."""
 
 
 @_operation(
@@ -169,8 +169,8 @@ def copy_some(target: int, source: int, wanted: Word) -> None:
     "{r}.a = shufflevector <16 x i8> {r}.o, <16 x i8> poison, <16 x i32> zeroinitializer\n"
     "{r}.c = icmp eq <16 x i8> {r}.v, {r}.a\n{r}.m = bitcast <16 x i1> {r}.c to i16\n{r} = zext i16 {r}.m to i64"
 )
-def match(address: int, wanted: Word) -> Word:  # type: ignore[empty-body]
-    """A bit for each of the sixteen bytes at an aligned address: whether it is the one wanted."""
+def match(address: int, byte: Word) -> Word:  # type: ignore[empty-body]
+    """Return the mask of the 16 bytes at an aligned address that equal ``byte``."""
 
 
 @_operation(
@@ -190,31 +190,31 @@ def match(address: int, wanted: Word) -> Word:  # type: ignore[empty-body]
     "{r}.o = select <8 x i1> {r}.m, <8 x i64> {r}.v, <8 x i64> zeroinitializer\n"
     "{r} = call i64 @llvm.vector.reduce.add.v8i64(<8 x i64> {r}.o)"
 )
-def hash_eight(words: int, relevant: Word, constants: int) -> Word:  # type: ignore[empty-body]
-    """A sum of hashes of those of eight words at an address that are relevant.
+def hash_eight(words: int, mask: Word, constants: int) -> Word:  # type: ignore[empty-body]
+    """Return the sum of the hashes of the words, out of eight, that ``mask`` selects.
 
-    constants: address of two random words for each, first one for all, then the other for all.
+    constants: the address of eight random XOR keys followed by eight random multipliers.
     """
 
 
 @_operation("{r} = udiv i64 {0}, {1}")
-def divided(number: int, by: int) -> int:  # type: ignore[empty-body]
-    """How often a number above 0 goes into one that is not negative."""
+def divided(dividend: int, divisor: int) -> int:  # type: ignore[empty-body]
+    """Divide a non-negative integer by a positive one, rounding down."""
 
 
 @_operation("{r} = call i64 @llvm.cttz.i64(i64 {0}, i1 true)")
 def trailing_zeros(word: Word) -> int:  # type: ignore[empty-body]
-    """The number of zero bits below the lowest one of a word that is not 0."""
+    """Count the trailing zero bits of a nonzero word."""
 
 
 @_operation(_P + "call void @llvm.prefetch.p0(ptr {r}.p, i32 0, i32 3, i32 1)")
 def prefetch(address: int) -> None:
-    """Ask for the cache line at an address; any address is allowed."""
+    """Prefetch a cache line. The address need not be valid."""
 
 
 @_operation("call void @pause()")
 def relax() -> None:
-    """Wait for a moment."""
+    """Signal to the processor that the thread is in a spin-wait loop."""
 
 
 @_operation(
@@ -222,8 +222,8 @@ def relax() -> None:
     "{r}.l = trunc i128 {r}.m to i64\n{r}.s = lshr i128 {r}.m, 64\n{r}.h = trunc i128 {r}.s to i64\n"
     "{r} = xor i64 {r}.h, {r}.l"
 )
-def fold(one: Word, other: Word) -> Word:  # type: ignore[empty-body]
-    """The 128-bit product of two words, its halves combined by exclusive or: the mixing step of hashes."""
+def fold(a: Word, b: Word) -> Word:  # type: ignore[empty-body]
+    """Return the XOR of the two halves of the 128-bit product, the mixing step of the hash functions."""
 
 
 @_operation(

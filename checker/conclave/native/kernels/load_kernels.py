@@ -1,7 +1,7 @@
-"""The kernels as machine code for this processor, kept on disk where that is possible.
+"""Compiles, caches and loads the machine code of the kernels.
 
-To optimize them takes seconds, and small searches gain nothing. So the first search on a machine begins with
-unoptimized code; if it goes on, another process optimizes the code, and the search changes over.
+Optimization takes seconds and does not help small searches. The first search on a machine therefore starts with
+unoptimized code. If it runs long enough, a background process optimizes the kernels and the search switches to them.
 """
 
 from __future__ import annotations
@@ -24,27 +24,28 @@ _PACKAGE = Path(__file__).parents[2]
 
 
 WORTH_OPTIMIZING = 0.1
-"""Seconds in unoptimized kernels after which they are optimized, and between two looks at whether that is done."""
+"""Time in unoptimized kernels before optimization starts, and between polls for its result."""
 
 
 class Kernels:
-    """Machine code in memory. Each exported kernel is a method, which releases Python's lock.
+    """The loaded kernels. Each exported kernel is a method that takes integers, arrays and structs and releases the
+    GIL.
 
-    It takes numbers, arrays and structs. better: asked now and then, while kernels are at work, for better code.
+    poll_optimized: called periodically during use; returns optimized object code once it is available.
     """
 
-    def __init__(self, code: bytes, better: Callable[[], bytes | None] | None = None) -> None:
-        self._engines = [_engine_of(code)]  # all are kept: a thread may still be in the old code
-        self._better = better
+    def __init__(self, code: bytes, poll_optimized: Callable[[], bytes | None] | None = None) -> None:
+        self._engines = [_engine_of(code)]  # A thread may still be running old code.
+        self._better = poll_optimized
         self._worked = 0.0
         self._slots: dict[str, ctypes.c_int64] = {}
 
     def address(self, name: str) -> int:
-        """Where a kernel is now; 0 if there is none."""
+        """Return the current address of a kernel, or 0 if there is no such kernel."""
         return int(self._engines[-1].get_function_address(name))
 
     def slot(self, name: str) -> int:
-        """The address of a word that always holds the address of a kernel, for native code that calls it."""
+        """Return the address of a function pointer that always points to the kernel's current code."""
         return ctypes.addressof(self._slot(name))
 
     def _slot(self, name: str) -> ctypes.c_int64:
@@ -64,17 +65,17 @@ class Kernels:
                 return int(native(*map(as_number, arguments)))
             if self._worked >= WORTH_OPTIMIZING:
                 self._look_for_better()
-            begun = time.thread_time()
-            found = int(native(*map(as_number, arguments)))
-            self._worked += time.thread_time() - begun
-            return found
+            started = time.thread_time()
+            result = int(native(*map(as_number, arguments)))
+            self._worked += time.thread_time() - started
+            return result
 
         setattr(self, name, call)
         return call
 
     def _look_for_better(self) -> None:
-        self._worked, better = 0.0, self._better
-        code = None if better is None else better()
+        self._worked, poll = 0.0, self._better
+        code = None if poll is None else poll()
         if code is not None:
             self._better = None
             self._engines.append(_engine_of(code))
@@ -87,7 +88,7 @@ def _engine_of(code: bytes) -> Any:
 
     from conclave.native.kernels.processor import this_processor
 
-    machine = this_processor().compiler(3)  # which the engine is to own
+    machine = this_processor().compiler(3)  # The engine takes ownership.
     module = binding.parse_assembly("")
     module.triple = machine.triple
     engine = binding.create_mcjit_compiler(module, machine)
@@ -100,10 +101,7 @@ _loaded: list[Kernels] = []
 
 
 def load_kernels(report: Callable[[str], None] | None = None) -> Kernels:
-    """The kernels, loaded into this process; compiled first if that was never done on this machine.
-
-    report: is told in a line if compiled code cannot be kept.
-    """
+    """Load the kernels once per process, compiling them on a cache miss. ``report`` is warned if caching fails."""
     if not _loaded:
         path = cached()
         code = read_kept(path)
@@ -114,25 +112,25 @@ def load_kernels(report: Callable[[str], None] | None = None) -> Kernels:
 def _unoptimized(path: Path, report: Callable[[str], None] | None) -> Kernels:
     from conclave.native.kernels.optimizer import Optimizer
 
-    quick = path.with_name(f"{path.name}-unoptimized")
-    code = read_kept(quick)
+    unoptimized_path = path.with_name(f"{path.name}-unoptimized")
+    code = read_kept(unoptimized_path)
     if code is None:
         code = compile_kernels(optimized=False)
-        if not keep(quick, code) and report is not None:
+        if not keep(unoptimized_path, code) and report is not None:
             report(f"{path.parent} cannot be written, so long searches take seconds more: set CONCLAVE_CACHE_DIR")
     return Kernels(code, Optimizer(path, _keep_optimized, compile_kernels).code)
 
 
 def _keep_optimized() -> None:
-    """What the optimizer's process does. A cache that was removed meanwhile stays removed."""
+    """Compile and cache optimized kernels in the background process, unless the cache directory has been removed."""
     path = cached()
     code = compile_kernels()
-    if any(place.parent.exists() for place in cache_places(path)):
+    if any(location.parent.exists() for location in cache_places(path)):
         keep(path, code)
 
 
 def compile_kernels(processor: Processor | None = None, optimized: bool = True) -> bytes:
-    """The machine code of all kernels, as an object file, for this processor or another one."""
+    """Compile all kernels to an object file, by default for the host."""
     from conclave.native.kernels.kernel_compiler import assembly
     from conclave.native.kernels.kernel_language import kernels as all_kernels
 
@@ -142,13 +140,12 @@ def compile_kernels(processor: Processor | None = None, optimized: bool = True) 
 
 
 def _kernel_files() -> list[Path]:
-    """The modules that kernels are in: the files ``kernels_*.py`` of the engines."""
     folders = ("search", "liveness", "probability")
     return sorted(path for folder in folders for path in (_PACKAGE / folder).rglob("kernels_*.py"))
 
 
 def machine_code(assembly: str, processor: Processor | None = None, optimized: bool = True) -> bytes:
-    """An object file made of LLVM assembly, for this processor or another one."""
+    """Compile LLVM IR to an object file, by default for the host."""
     from llvmlite import binding
 
     from conclave.native.kernels.kernel_machine import pause
@@ -162,14 +159,14 @@ def machine_code(assembly: str, processor: Processor | None = None, optimized: b
     module.data_layout = str(machine.target_data)
     if optimized:
         options = binding.create_pipeline_tuning_options(speed_level=3)
-        options.loop_vectorization = False  # loops here are short
+        options.loop_vectorization = False  # Kernel loops are short.
         passes = binding.create_pass_builder(machine, options)
         passes.getModulePassManager().run(module, passes)
     return bytes(machine.emit_object(module))
 
 
 def cached() -> Path:
-    """Where the code is kept that belongs to these sources and this processor."""
+    """Return the cache file for the current sources, LLVM binding and processor."""
     import llvmlite
 
     from conclave.native.kernels.processor import this_processor

@@ -1,4 +1,4 @@
-"""Optimized kernels, made by one process of the machine while searches go on with unoptimized ones."""
+"""Optimizes the kernels in one background process per machine, while searches use unoptimized code."""
 
 from __future__ import annotations
 
@@ -14,9 +14,13 @@ from conclave.base.cache import cache_places, read_kept
 
 
 class Optimizer:
-    """path: where the code is kept. work: what a process does to keep it there. here: makes it in this process.
+    """Starts and polls the optimizing process.
 
-    The process takes a few seconds, and may outlive this one: otherwise no search that is shorter would ever be fast.
+    The process takes a few seconds and may outlive its parent; otherwise short searches would never fill the cache.
+
+    path: the cache file.
+    work: the function that the process runs to write that file.
+    fallback: compiles the code in this process instead.
     """
 
     def __init__(self, path: Path, work: Callable[[], None], here: Callable[[], bytes]) -> None:
@@ -25,7 +29,7 @@ class Optimizer:
         self._asking = threading.Lock()
 
     def code(self) -> bytes | None:
-        """The code if it is ready; otherwise it is being made."""
+        """Return the optimized code if it is ready. Otherwise make sure that it is being compiled, and return None."""
         if not self._asking.acquire(blocking=False):
             return None
         try:
@@ -38,18 +42,18 @@ class Optimizer:
             self._asking.release()
 
     def _start(self) -> bool:
-        """Start the process, unless another one is at work; false if it would have no place for the code."""
-        for place in cache_places(self._path):
-            with suppress(OSError), place.with_name(f"{place.name}-lock").open("wb") as lock:
+        """Start the process unless another one holds the lock. Return False if no cache location is writable."""
+        for location in cache_places(self._path):
+            with suppress(OSError), location.with_name(f"{location.name}-lock").open("wb") as lock:
                 with suppress(BlockingIOError):
                     fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
                     self._process = subprocess.Popen(
                         command_for(self._work, may_outlive=True),
-                        stdin=lock,  # which is held until it ends
+                        stdin=lock,  # The child holds the lock until it exits.
                         stdout=subprocess.DEVNULL,
                         stderr=subprocess.DEVNULL,
                         start_new_session=True,
                     )
-                    threading.Thread(target=self._process.wait, daemon=True).start()  # leaves no zombie
+                    threading.Thread(target=self._process.wait, daemon=True).start()  # Reap the child.
                 return True
         return False

@@ -1,4 +1,4 @@
-"""The processor that code is compiled for."""
+"""The compilation target."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from llvmlite import binding
 
 @dataclass(frozen=True)
 class Processor:
-    """triple: LLVM's name for the machine and its system. name: of the processor. features: what it has."""
+    """An LLVM target: its triple, CPU name and feature string."""
 
     triple: str
     name: str
@@ -19,11 +19,11 @@ class Processor:
 
     @property
     def kind(self) -> str:
-        """LLVM's name for its instructions: x86-64, aarch64, …"""
+        """LLVM's name of the instruction set, such as x86-64 or aarch64."""
         return str(binding.Target.from_triple(self.triple).name)
 
     def compiler(self, level: int) -> Any:
-        """What compiles for it, as well as a level from 0 to 3 says; whoever is given it may own it."""
+        """Create a target machine with optimization level 0 to 3. The caller owns it."""
         return binding.Target.from_triple(self.triple).create_target_machine(
             cpu=self.name, features=self.features, opt=level, jit=True
         )
@@ -31,11 +31,10 @@ class Processor:
 
 @cache
 def this_processor() -> Processor:
-    """The one that this process runs on."""
     binding.initialize_native_target()
     binding.initialize_native_asmprinter()
     try:
         features = binding.get_host_cpu_features().flatten()
-    except RuntimeError:  # LLVM does not know this processor: its name implies what it certainly has
+    except RuntimeError:  # Unknown to LLVM; rely on the features that the CPU name implies.
         features = ""
     return Processor(binding.get_default_triple(), binding.get_host_cpu_name(), features)

@@ -1,1 +1,1 @@
-"""State graphs that are small enough to look at: folded, laid out, and written as SVG or for other tools."""
+"""Folds, lays out and exports small state graphs. Start with ``small_graph.py``; ``svg.py`` draws the result."""

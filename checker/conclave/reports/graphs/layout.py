@@ -1,4 +1,4 @@
-"""Where the states and steps of a graph stand in a picture: by Graphviz, if it is installed, or else in levels."""
+"""Lays out a state graph with Graphviz if it is installed, and with ``sugiyama.py`` otherwise."""
 
 from __future__ import annotations
 
@@ -11,21 +11,20 @@ from conclave.reports.graphs.levels import Layout, Place, Route, Sizes, by_level
 from conclave.reports.graphs.small_graph import SmallGraph
 
 _PATIENCE = 10.0
-"""Seconds that Graphviz may take."""
 
 
 def layout_of(graph: SmallGraph, sizes: Sizes) -> Layout:
-    """The layout of a graph, from top to bottom: neither nodes nor words hide each other."""
+    """Return a top-to-bottom layout in which no vertices or labels overlap."""
     return _by_dot(graph, sizes) or by_levels(graph, sizes)
 
 
 def _by_dot(graph: SmallGraph, sizes: Sizes) -> Layout | None:
-    """The layout that Graphviz finds; None where there is none, or it takes too long."""
+    """Return the layout from ``dot``, or None if it is missing, fails or times out."""
     program = shutil.which("dot")
     if program is None or not graph.nodes:
         return None
     try:
-        done = subprocess.run(
+        process = subprocess.run(
             [program, "-Tjson0"],
             input=_asked(graph, sizes),
             capture_output=True,
@@ -33,44 +32,44 @@ def _by_dot(graph: SmallGraph, sizes: Sizes) -> Layout | None:
             timeout=_PATIENCE,
             check=True,
         )
-        return _read(json.loads(done.stdout), graph)
+        return _read(json.loads(process.stdout), graph)
     except (OSError, subprocess.SubprocessError, ValueError, KeyError):
         return None
 
 
 def _asked(graph: SmallGraph, sizes: Sizes) -> str:
-    """The graph for Graphviz, without its words: it is told their sizes alone. A point is a pixel."""
-    wide, high = (one / 72 for one in sizes.node)
+    """Return DOT source in which labels are empty boxes of the right size. One point equals one pixel."""
+    w, h = (points / 72 for points in sizes.node)
     lines = [
         "digraph {",
-        f'nodesep=0.3; ranksep=0.35; node [shape=box, fixedsize=true, label="", width={wide:.3f}, height={high:.3f}];',
+        f'nodesep=0.3; ranksep=0.35; node [shape=box, fixedsize=true, label="", width={w:.3f}, height={h:.3f}];',
         "edge [arrowsize=0.6];",
         *(f"{k};" for k in range(len(graph.nodes))),
-        f"{{rank=min; {' '.join(f'{k};' for k, node in enumerate(graph.nodes) if node.is_initial)}}}",
+        f"{{rank=min; {' '.join(f'{k};' for k, vertex in enumerate(graph.nodes) if vertex.is_initial)}}}",
     ]
     for k, (edge, (width, height)) in enumerate(zip(graph.edges, sizes.words, strict=True)):
-        room = (
+        placeholder = (
             f'<TABLE BORDER="0" FIXEDSIZE="TRUE" WIDTH="{width:.0f}" HEIGHT="{height:.0f}"><TR><TD></TD></TR></TABLE>'
         )
-        label = f", label=<{room}>" if width else ""
+        label = f", label=<{placeholder}>" if width else ""
         lines.append(f"{edge.source} -> {edge.target} [id={k}{label}];")
     return "\n".join([*lines, "}"])
 
 
-def _read(found: dict[str, object], graph: SmallGraph) -> Layout:
-    *_, width, height = (float(one) for one in str(found["bb"]).split(","))
+def _read(output: dict[str, object], graph: SmallGraph) -> Layout:
+    *_, width, height = (float(bound) for bound in str(output["bb"]).split(","))
 
-    def place(text: str) -> Place:
+    def point(text: str) -> Place:
         x, y = text.split(",")
         return float(x), height - float(y)
 
-    objects, edges = found["objects"], found.get("edges", [])
+    objects, edges = output["objects"], output.get("edges", [])
     assert isinstance(objects, list) and isinstance(edges, list)
-    places = {int(one["name"]): place(one["pos"]) for one in objects if re.fullmatch(r"\d+", one["name"])}
+    centers = {int(vertex["name"]): point(vertex["pos"]) for vertex in objects if re.fullmatch(r"\d+", vertex["name"])}
     routes = {}
-    for one in edges:
-        tip, *points = one["pos"].split()
-        words = place(one["lp"]) if "lp" in one else None
-        routes[int(one["id"])] = Route(tuple(map(place, points)), place(tip.removeprefix("e,")), words)
+    for edge in edges:
+        tip, *points = edge["pos"].split()
+        label = point(edge["lp"]) if "lp" in edge else None
+        routes[int(edge["id"])] = Route(tuple(map(point, points)), point(tip.removeprefix("e,")), label)
     ordered = tuple(routes[k] for k in range(len(graph.edges)))
-    return Layout(tuple(places[k] for k in range(len(graph.nodes))), ordered, width, height)
+    return Layout(tuple(centers[k] for k in range(len(graph.nodes))), ordered, width, height)

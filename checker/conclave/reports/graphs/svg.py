@@ -1,4 +1,4 @@
-"""The picture of a small state graph: from top to bottom, so that steps lead down wherever they do not go round."""
+"""Draws a small state graph as SVG, from top to bottom."""
 
 from __future__ import annotations
 
@@ -12,28 +12,26 @@ from conclave.reports.sequence.labels import cut
 _MARGIN = 28.0
 _COLORS = 8
 _LETTER = 6.1
-"""Width of a letter of the words beside an edge."""
 _MOST_WORDS = 30
 _MOST_LABELLED = 40
 _MOST_FOLDED = 16
-"""Of more groups than this, with all that leads from one to the other, a picture is a tangle."""
+"""A folded graph with more vertices is too tangled to read."""
 _MOST_LETTERS = 32
 _STYLES = ("colors.css", "dark.css", "graphs/small_graph.css")
 
 
 def small_graph_svg(graph: SmallGraph) -> str:
-    """The picture, as SVG that stands alone.
+    """Return a standalone SVG image of the graph.
 
-    Of a graph that is too large, states are one in which the same lead, and as many messages are on their way; or only
-    the same lead.
+    A large graph is folded by leader and number of messages in transit, or by leader alone if it is still too large.
     """
-    shown = graph if len(graph.nodes) <= MOST_DRAWN else fold(graph, lambda _, node: _summary(node))
+    shown = graph if len(graph.nodes) <= MOST_DRAWN else fold(graph, lambda _, vertex: _summary(vertex))
     if shown is not graph and len(shown.nodes) > _MOST_FOLDED:
         shown = fold(graph)
-    names = list(dict.fromkeys(node.group for node in shown.nodes))
+    names = list(dict.fromkeys(vertex.group for vertex in shown.nodes))
     colors = {name: f"g{k % _COLORS}" for k, name in enumerate(sorted(names, key=_nobody_first))}
-    size, words = _node_size(shown), [_words(edge) if _is_labelled(shown) else "" for edge in shown.edges]
-    layout = layout_of(shown, Sizes(size, [(len(one) * _LETTER + 6, 13.0) if one else (0.0, 0.0) for one in words]))
+    size, labels = _node_size(shown), [_words(edge) if _is_labelled(shown) else "" for edge in shown.edges]
+    layout = layout_of(shown, Sizes(size, [(len(text) * _LETTER + 6, 13.0) if text else (0.0, 0.0) for text in labels]))
     width = max(layout.width + 2 * _MARGIN, 300.0)
     bottom = layout.height + 2 * _MARGIN
     height = bottom + 22 * len(colors) + 10
@@ -41,12 +39,13 @@ def small_graph_svg(graph: SmallGraph) -> str:
         "g",
         join(_edge(edge, route) for edge, route in zip(shown.edges, layout.routes, strict=True)),
         join(
-            _node(node, place, size, colors[node.group]) for node, place in zip(shown.nodes, layout.places, strict=True)
+            _node(vertex, center, size, colors[vertex.group])
+            for vertex, center in zip(shown.nodes, layout.places, strict=True)
         ),
         join(
-            element("text", one, class_="edge-words", x=route.words[0], y=route.words[1] + 3)
-            for one, route in zip(words, layout.routes, strict=True)
-            if one and route.words is not None
+            element("text", text, class_="edge-words", x=route.words[0], y=route.words[1] + 3)
+            for text, route in zip(labels, layout.routes, strict=True)
+            if text and route.words is not None
         ),
         transform=f"translate({_MARGIN:g} {_MARGIN:g})",
     )
@@ -64,10 +63,9 @@ def small_graph_svg(graph: SmallGraph) -> str:
     )
 
 
-def _summary(node: GraphNode) -> str:
-    """Who leads, and how many messages are on their way."""
-    waiting = f"{node.under_way} on the way" if node.under_way else ""
-    return ", ".join(filter(None, [node.group, waiting]))
+def _summary(vertex: GraphNode) -> str:
+    in_transit = f"{vertex.under_way} on the way" if vertex.under_way else ""
+    return ", ".join(filter(None, [vertex.group, in_transit]))
 
 
 def _nobody_first(name: str) -> tuple[bool, int, str]:
@@ -75,14 +73,14 @@ def _nobody_first(name: str) -> tuple[bool, int, str]:
 
 
 def _node_size(graph: SmallGraph) -> tuple[float, float]:
-    letters = max((len(_mark(node)) for node in graph.nodes), default=1)
+    chars = max((len(_mark(vertex)) for vertex in graph.nodes), default=1)
     if len(graph.nodes) > 120:
-        return max(16.0, min(letters, 4) * 6.0 + 6), 16.0
-    return max(24.0, min(letters, _MOST_LETTERS) * 7.0 + 12), 24.0
+        return max(16.0, min(chars, 4) * 6.0 + 6), 16.0
+    return max(24.0, min(chars, _MOST_LETTERS) * 7.0 + 12), 24.0
 
 
-def _mark(node: GraphNode) -> str:
-    return f"{node.mark} ({node.count})" if node.count > 1 else node.mark
+def _mark(vertex: GraphNode) -> str:
+    return f"{vertex.mark} ({vertex.count})" if vertex.count > 1 else vertex.mark
 
 
 def _edge(edge: GraphEdge, route: Route) -> Markup:
@@ -104,25 +102,24 @@ def _words(edge: GraphEdge) -> str:
 
 
 def _is_labelled(graph: SmallGraph) -> bool:
-    """Whether there is room for words beside every edge."""
     return len(graph.nodes) <= _MOST_LABELLED
 
 
-def _node(node: GraphNode, place: tuple[float, float], size: tuple[float, float], color: str) -> Markup:
-    x, y = place
+def _node(vertex: GraphNode, center: tuple[float, float], size: tuple[float, float], color: str) -> Markup:
+    x, y = center
     width, height = size
-    mark = _mark(node)
-    shown = cut(mark, 4 if height < 20 else _MOST_LETTERS)
+    label = _mark(vertex)
+    shown = cut(label, 4 if height < 20 else _MOST_LETTERS)
     parts = [
-        element("title", node.words),
+        element("title", vertex.words),
         element("rect", x=x - width / 2, y=y - height / 2, width=width, height=height, rx=height / 2),
         element("text", shown, x=x, y=y + (3 if height < 20 else 4)),
     ]
-    if node.is_terminal:
+    if vertex.is_terminal:
         ring = element("rect", class_="ring", x=x - width / 2 - 3, y=y - height / 2 - 3, width=width + 6,
                        height=height + 6, rx=height / 2 + 3)  # fmt: skip
         parts.append(ring)
-    if node.is_initial:
+    if vertex.is_initial:
         parts.append(element("path", class_="start", d=f"M{x:g},{y - height / 2 - 16:g} v10 l-3,0 3,5 3,-5 h-3"))
     small = " small" if height < 20 else ""
     return element("g", *parts, class_=f"node {color}{small}")
@@ -132,8 +129,8 @@ def _legend(graph: SmallGraph, colors: dict[str, str], top: float) -> Markup:
     lines = []
     for k, (name, color) in enumerate(colors.items()):
         y = top + 22 * k
-        count = sum(node.count for node in graph.nodes if node.group == name)
+        count = sum(vertex.count for vertex in graph.nodes if vertex.group == name)
         swatch = element("g", element("rect", x=_MARGIN, y=y, width=22, height=14, rx=7), class_=f"node {color}")
-        words = element("text", f"{name or 'states'}: {count}", class_="legend", x=_MARGIN + 30, y=y + 11)
-        lines.append(join([swatch, words]))
+        label = element("text", f"{name or 'states'}: {count}", class_="legend", x=_MARGIN + 30, y=y + 11)
+        lines.append(join([swatch, label]))
     return join(lines)

@@ -1,1 +1,4 @@
-"""The live page of a model (``conclave explore``): look around in its states, on this machine only."""
+"""The interactive state explorer of ``conclave explore``, served on localhost.
+
+Start with ``session.py``, which handles the page's requests; ``server.py`` is the HTTP layer.
+"""

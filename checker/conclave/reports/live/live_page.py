@@ -1,4 +1,4 @@
-"""The live page: the diagram and the states of a run, as in a report, and beside them what can happen next."""
+"""The HTML of the interactive explorer: a trace player next to the list of enabled steps."""
 
 from __future__ import annotations
 
@@ -11,10 +11,10 @@ from conclave.reports.resources import resource
 
 
 def live_page(title: str, summary: str, model: str = "", warnings: Sequence[ModelWarning] = ()) -> str:
-    """The page on which one explores a model.
+    """Return the explorer page.
 
-    Its client asks ``askModel`` for everything but the name: a server, or the script of ``model``, which makes the page
-    one that needs nothing else.
+    Its script gets all data through ``askModel``. That function queries the server, unless ``model`` is given: a script
+    that implements it and makes the page standalone.
     """
     keys = [
         ("←", "one step back"),
@@ -22,7 +22,7 @@ def live_page(title: str, summary: str, model: str = "", warnings: Sequence[Mode
         ("1", "… 9: take that step"),
         ("Backspace", "undo"),
     ]
-    told = [element("span", element("kbd", key), f" {words}") for key, words in keys]
+    shortcuts = [element("span", element("kbd", key), f" {action}") for key, action in keys]
     body = element(
         "main",
         element("h1", title),
@@ -33,7 +33,7 @@ def live_page(title: str, summary: str, model: str = "", warnings: Sequence[Mode
         element("details", element("summary", "Search for a state"), element("div", class_="tools"), class_="search"),
         element("p", class_="said", role="status", hidden=True),
         element("div", element("div", class_="run"), element("div", class_="next"), class_="live"),
-        element("div", *told, class_="legend"),
+        element("div", *shortcuts, class_="legend"),
     )
     style = resource("live.css", "conclave.reports.live")
     if model:
@@ -43,5 +43,4 @@ def live_page(title: str, summary: str, model: str = "", warnings: Sequence[Mode
 
 
 def client() -> str:
-    """The script of the page, which asks ``askModel`` for everything."""
     return resource("player.js") + resource("live.js", "conclave.reports.live")

@@ -1,4 +1,4 @@
-"""Look ahead from a state, breadth first, until something is found or the patience is over."""
+"""Breadth-first lookahead from a state, limited in time and number of states."""
 
 from __future__ import annotations
 
@@ -17,11 +17,12 @@ from conclave.runs.trace import Trace
 
 @dataclass(frozen=True)
 class Found:
-    """What a look ahead came to.
+    """The result of a lookahead.
 
-    steps: the names of the fewest steps to a state that was asked for; None where none was found. looked: how many
-    states were looked at. whole: whether these are all that can be reached. depth: to how many steps from here all
-    states were looked at.
+    steps: the step names of a shortest path to a goal state, or None if none was found.
+    explored: the number of states seen.
+    is_exhaustive: whether all reachable states were seen.
+    depth: the distance up to which all states were seen.
     """
 
     steps: list[str] | None
@@ -30,50 +31,45 @@ class Found:
     depth: int
 
 
-def look(walk: Walk, start: State, wanted: Callable[[State], bool], seconds: float, most: int = 50_000) -> Found:
-    """The nearest state, not counting ``start`` itself, that is wanted.
-
-    A shortest way is found because states are taken in the order of their distance. Stops after so many seconds or
-    states.
-    """
-    until = time.monotonic() + seconds
-    came: dict[State, tuple[State, str] | None] = {start: None}
-    waiting = deque([(start, 0)])
+def look(simulator: Walk, start: State, is_goal: Callable[[State], bool], seconds: float, most: int = 50_000) -> Found:
+    """Search for the nearest goal state other than ``start``."""
+    deadline = time.monotonic() + seconds
+    parents: dict[State, tuple[State, str] | None] = {start: None}
+    queue = deque([(start, 0)])
     depth = 0
-    while waiting:
-        state, depth = waiting.popleft()
-        if time.monotonic() > until or len(came) > most:
-            return Found(None, len(came), False, depth)
-        for one in walk.possible(state):
-            after = one.told.state
-            if after is None or after in came:
+    while queue:
+        state, depth = queue.popleft()
+        if time.monotonic() > deadline or len(parents) > most:
+            return Found(None, len(parents), False, depth)
+        for enabled in simulator.possible(state):
+            successor = enabled.told.state
+            if successor is None or successor in parents:
                 continue
-            came[after] = (state, str(one.step))
-            if wanted(after):
-                return Found(_way(came, after), len(came), False, depth)
-            waiting.append((after, depth + 1))
-    return Found(None, len(came), True, depth)
+            parents[successor] = (state, str(enabled.step))
+            if is_goal(successor):
+                return Found(_way(parents, successor), len(parents), False, depth)
+            queue.append((successor, depth + 1))
+    return Found(None, len(parents), True, depth)
 
 
-def _way(came: dict[State, tuple[State, str] | None], state: State) -> list[str]:
+def _way(parents: dict[State, tuple[State, str] | None], state: State) -> list[str]:
     steps = []
-    before = came[state]
-    while before is not None:
-        state, name = before
+    parent = parents[state]
+    while parent is not None:
+        state, name = parent
         steps.append(name)
-        before = came[state]
+        parent = parents[state]
     return steps[::-1]
 
 
-def elected(walk: Walk, start: State) -> Callable[[State], bool]:
-    """Whether somebody leads, and is up, who did not where one starts: the next election."""
-    before = leaders(walk, start)
-    return lambda state: bool(leaders(walk, state) - before)
+def elected(simulator: Walk, start: State) -> Callable[[State], bool]:
+    """Return a predicate for states with a live leader that is not a leader in ``start``."""
+    before = leaders(simulator, start)
+    return lambda state: bool(leaders(simulator, state) - before)
 
 
-def leaders(walk: Walk, state: State) -> frozenset[object]:
-    """The nodes that lead and are up."""
-    view = Trace(walk.model, state, ())
+def leaders(simulator: Walk, state: State) -> frozenset[object]:
+    view = Trace(simulator.model, state, ())
     return frozenset(
         node
         for node in view.nodes
@@ -81,17 +77,17 @@ def leaders(walk: Walk, state: State) -> frozenset[object]:
     )
 
 
-def is_asked_in(walk: Walk, one: Property, state: State) -> bool:
-    """Whether a property is asked in a state: agreement, for example, only where nothing but faults can happen."""
-    return all(is_asked_beside(possible.told.rule, one.scope) for possible in walk.possible(state))
+def is_asked_in(simulator: Walk, prop: Property, state: State) -> bool:
+    """Return whether a property applies to a state. Agreement, for example, applies only to quiescent states."""
+    return all(is_asked_beside(enabled.told.rule, prop.scope) for enabled in simulator.possible(state))
 
 
-def satisfies(walk: Walk, predicate: Callable[..., object], value: bool) -> Callable[[State], bool]:
-    """Whether a predicate of the model has this value in a state; where it cannot be told, it has neither."""
+def satisfies(simulator: Walk, predicate: Callable[..., object], value: bool) -> Callable[[State], bool]:
+    """Return a test for states in which ``predicate`` has the given value. A model error matches neither value."""
 
     def holds(state: State) -> bool:
         try:
-            return bool(walk.interpreter.evaluate(predicate, state)) is value
+            return bool(simulator.interpreter.evaluate(predicate, state)) is value
         except ModelFault:
             return False
 

@@ -1,9 +1,7 @@
-"""The server of the live page: this machine only, a random port, and a token in the address.
+"""The HTTP server of the interactive explorer, on localhost with a random port and a secret token in the URL.
 
-Any page that is open in the browser may send requests to any port of this machine. None of them knows the token, and
-without it every address is unknown. Requests that come under another name of the host, or from another origin, are
-refused, so that no name that is made to point here (DNS rebinding) reaches the page; nothing allows other pages to
-read an answer.
+Any page open in the browser can send requests to local ports, so requests without the token get a 404. So do requests
+with a foreign ``Host`` or ``Origin``, which defeats DNS rebinding. No CORS header lets other pages read a response.
 """
 
 from __future__ import annotations
@@ -22,11 +20,10 @@ from conclave.reports.live.session import Session
 
 HOST = "127.0.0.1"
 _MOST_BYTES = 1 << 20
-"""A longer question is none of the page's."""
 
 
 class LiveServer(ThreadingHTTPServer):
-    """Serves one session; ``address`` is where the page is."""
+    """Serves one session."""
 
     daemon_threads = True
 
@@ -38,11 +35,10 @@ class LiveServer(ThreadingHTTPServer):
 
     @property
     def address(self) -> str:
-        """The address of the page, with its token."""
         return f"http://{HOST}:{self.server_port}/{self.token}/"
 
     def handle_error(self, request: Any, client_address: Any) -> None:
-        """A client that goes away before it has its answer is no news for the person at the terminal."""
+        """Keep client disconnects out of the user's terminal."""
 
 
 class _Handler(BaseHTTPRequestHandler):
@@ -51,66 +47,64 @@ class _Handler(BaseHTTPRequestHandler):
     protocol_version = "HTTP/1.1"
     error_message_format, error_content_type = "%(code)d %(message)s\n", "text/plain; charset=utf-8"
     timeout = 60
-    """Seconds to wait for a client that says nothing."""
+    """Seconds to wait for an idle client."""
 
     def do_GET(self) -> None:
-        """The page itself, and nothing else."""
         if self._place() == "":
             self._send(HTTPStatus.OK, "text/html; charset=utf-8", self.server.page)
         else:
             self._refuse(HTTPStatus.NOT_FOUND)
 
     def do_POST(self) -> None:
-        """A question of the page, as JSON."""
         length = self._length()
         if isinstance(length, HTTPStatus):
-            self.close_connection = True  # where the next request begins is not known
+            self.close_connection = True  # The start of the next request is unknown.
             self._refuse(length)
             return
-        body, place = self.rfile.read(length), self._place()
-        if place is None or place not in self.server.session.questions:
+        body, endpoint = self.rfile.read(length), self._place()
+        if endpoint is None or endpoint not in self.server.session.questions:
             self._refuse(HTTPStatus.NOT_FOUND)
             return
-        asked = _object(body)
-        if asked is None:
+        request = _object(body)
+        if request is None:
             self._refuse(HTTPStatus.BAD_REQUEST)
             return
         try:
-            answer = json.dumps(self.server.session.answer(place, asked)).encode()
-        except Exception as defect:  # the page tells it; the terminal belongs to the person at it
-            self._refuse(HTTPStatus.INTERNAL_SERVER_ERROR, f"{type(defect).__name__}: {defect}")
+            response = json.dumps(self.server.session.answer(endpoint, request)).encode()
+        except Exception as error:  # Report the error on the page, not in the terminal.
+            self._refuse(HTTPStatus.INTERNAL_SERVER_ERROR, f"{type(error).__name__}: {error}")
             return
-        self._send(HTTPStatus.OK, "application/json", answer)
+        self._send(HTTPStatus.OK, "application/json", response)
 
     def _length(self) -> int | HTTPStatus:
-        """How many bytes the question has, or why it is not read."""
-        told = self.headers.get("Content-Length", "0")
+        """Return the length of the body, or the status with which to reject the request."""
+        header = self.headers.get("Content-Length", "0")
         if "Transfer-Encoding" in self.headers:
             return HTTPStatus.LENGTH_REQUIRED
-        if not (told.isascii() and told.isdigit()):
+        if not (header.isascii() and header.isdigit()):
             return HTTPStatus.BAD_REQUEST
-        if len(told) > len(str(_MOST_BYTES)) or int(told) > _MOST_BYTES:
+        if len(header) > len(str(_MOST_BYTES)) or int(header) > _MOST_BYTES:
             return HTTPStatus.REQUEST_ENTITY_TOO_LARGE
-        return int(told)
+        return int(header)
 
     def _place(self) -> str | None:
-        """What the address names after the token; None for a request that is not the page's own."""
-        own = {f"{HOST}:{self.server.server_port}", f"localhost:{self.server.server_port}"}
+        """Return the path after the token, or None if the host, origin or token is wrong."""
+        ours = {f"{HOST}:{self.server.server_port}", f"localhost:{self.server.server_port}"}
         origin = self.headers.get("Origin")
-        if self.headers.get("Host") not in own or (origin is not None and origin not in {f"http://{o}" for o in own}):
+        if self.headers.get("Host") not in ours or (origin is not None and origin not in {f"http://{h}" for h in ours}):
             return None
-        token, slash, place = self.path.lstrip("/").partition("/")
-        is_known = hmac.compare_digest(token.encode(), self.server.token.encode())
-        return place if is_known and slash else None
+        token, slash, endpoint = self.path.lstrip("/").partition("/")
+        has_token = hmac.compare_digest(token.encode(), self.server.token.encode())
+        return endpoint if has_token and slash else None
 
     def _refuse(self, status: HTTPStatus, reason: str = "") -> None:
-        words = f"{status.value} {reason or status.phrase}\n"
-        self._send(status, "text/plain; charset=utf-8", words.encode(errors="replace"))
+        text = f"{status.value} {reason or status.phrase}\n"
+        self._send(status, "text/plain; charset=utf-8", text.encode(errors="replace"))
 
-    def _send(self, status: HTTPStatus, kind: str, body: bytes) -> None:
+    def _send(self, status: HTTPStatus, content_type: str, body: bytes) -> None:
         self.send_response(status)
         headers = {
-            "Content-Type": kind,
+            "Content-Type": content_type,
             "Content-Length": str(len(body)),
             "Cache-Control": "no-store",
             "Referrer-Policy": "no-referrer",
@@ -125,22 +119,21 @@ class _Handler(BaseHTTPRequestHandler):
         self.wfile.write(body)
 
     def log_message(self, format: str, *arguments: Any) -> None:
-        """Nothing is logged: the terminal belongs to the person at it."""
+        """Keep the request log out of the user's terminal."""
 
 
 def _object(text: bytes) -> dict[str, Any] | None:
-    """The JSON object that a text is, if it is one."""
     try:
-        found = json.loads(text or b"{}")
+        parsed = json.loads(text or b"{}")
     except (ValueError, RecursionError):
         return None
-    return found if isinstance(found, dict) else None
+    return parsed if isinstance(parsed, dict) else None
 
 
 def serve(
     session: Session, title: str, summary: str = "", port: int = 0, ready: Callable[[str], None] | None = None
 ) -> None:
-    """Serve the page until interrupted. ``ready`` is called with its address. ``OSError`` where the port is taken."""
+    """Serve the page until interrupted, after passing its URL to ``ready``. Raises ``OSError`` if the port is taken."""
     with LiveServer(session, title, summary, port) as server:
         if ready is not None:
             ready(server.address)

@@ -1,4 +1,4 @@
-"""What the live page asks and is told: runs, what can happen next, and where something is to be found."""
+"""The request handlers of the interactive explorer: traces, enabled steps, searches and verdicts."""
 
 from __future__ import annotations
 
@@ -26,18 +26,17 @@ from conclave.runs.words import loop_words, place_words, printable, short_node_n
 Predicate = Callable[[Any], Any]
 
 _MOST_STEPS = 400
-"""A run of more steps is too long to show."""
 _GLANCE = 0.4
-"""Seconds for the question that nobody asked: how far the next election is."""
+"""Time limit of the automatic search for the next election."""
 _PATIENCE = 20.0
-"""Seconds for a search that somebody waits for."""
+"""Time limit of a search that the user starts."""
 
 
 class Session:
-    """One model being explored. Requests may come at once; they are answered one after another.
+    """The exploration of one model. Concurrent requests are serialized.
 
-    properties: those of states, which one may search for. check: runs the checker, on a model of its own,
-    and returns what it found, whose counterexamples one may jump into; None for no such thing.
+    properties: the state properties that the user can search for.
+    check: runs the checker on a separate instance of the model, to provide counterexamples that the user can load.
     """
 
     def __init__(
@@ -52,8 +51,8 @@ class Session:
         self._checking = threading.Lock()
         self._check = check
         self._run: Run | None = None
-        self._properties = {one.name: one for one in properties}
-        self.predicates = {**{one.name: one.function for one in properties}, **_views(model)}
+        self._properties = {prop.name: prop for prop in properties}
+        self.predicates = {**{prop.name: prop.function for prop in properties}, **_views(model)}
         self._answers: dict[str, Callable[[Mapping[str, Any]], dict[str, Any]]] = {
             "start": self.start,
             "run": self.run,
@@ -64,18 +63,17 @@ class Session:
 
     @property
     def questions(self) -> Collection[str]:
-        """What may be asked."""
         return self._answers.keys()
 
-    def answer(self, question: str, asked: Mapping[str, Any]) -> dict[str, Any]:
-        """The answer to one of the ``questions``, ``{"problem": …}`` where there is none."""
+    def answer(self, endpoint: str, request: Mapping[str, Any]) -> dict[str, Any]:
+        """Dispatch a request. A ``ConclaveError`` becomes the response ``{"problem": message}``."""
         try:
-            return self._answers[question](asked)
+            return self._answers[endpoint](request)
         except ConclaveError as problem:
             return {"problem": str(problem)}
 
-    def start(self, asked: Mapping[str, Any]) -> dict[str, Any]:
-        """The initial states, the predicates, and the cells of a state that one may search for."""
+    def start(self, request: Mapping[str, Any]) -> dict[str, Any]:
+        """Return the initial states, and the predicates and cells that can be searched for."""
         with self._lock:
             table = StateTable(self._walk.model)
             return {
@@ -85,46 +83,46 @@ class Session:
                 "checks": self._check is not None,
             }
 
-    def run(self, asked: Mapping[str, Any]) -> dict[str, Any]:
-        """A run as a diagram and as data."""
+    def run(self, request: Mapping[str, Any]) -> dict[str, Any]:
+        """Return the diagram and player data of a trace."""
         with self._lock:
-            trace = self._trace(asked)
+            trace = self._trace(request)
             flow = flow_of(trace)
-            ending, room = self._ending(trace), asked.get("room")
-            drawing = draw(flow, ending, ending.startswith("✗"), room=room if isinstance(room, int) else WIDE)
+            caption, width = self._ending(trace), request.get("room")
+            drawing = draw(flow, caption, caption.startswith("✗"), room=width if isinstance(width, int) else WIDE)
             return {"picture": f"{drawing.head}{drawing.body}", "data": trace_data(flow, is_whole=True)}
 
-    def next(self, asked: Mapping[str, Any]) -> dict[str, Any]:
-        """What can happen after a run, what is true there, and how far the next election is by a glance."""
+    def next(self, request: Mapping[str, Any]) -> dict[str, Any]:
+        """Return the enabled steps and predicate values at the end of a trace, and the path to the next election."""
         with self._lock:
-            trace = self._trace(asked)
+            trace = self._trace(request)
             if trace.fault is not None:
                 return {"possible": [], "true": [], "violated": [], "election": None}
             state = trace.states[-1]
             return {
-                "possible": [self._walk.as_data(one) for one in self._walk.possible(state)],
+                "possible": [self._walk.as_data(enabled) for enabled in self._walk.possible(state)],
                 "true": [name for name in self.predicates if self._is(name, True, state)],
                 "violated": [name for name in self._properties if self._is(name, False, state)],
                 "election": self._election(state, _GLANCE),
             }
 
-    def search(self, asked: Mapping[str, Any]) -> dict[str, Any]:
-        """The nearest state after a run in which something is so: an election, a predicate, the text of a cell."""
+    def search(self, request: Mapping[str, Any]) -> dict[str, Any]:
+        """Find the nearest state after a trace with a new leader, a given predicate value or a given cell value."""
         with self._lock:
-            trace = self._trace(asked)
+            trace = self._trace(request)
             if trace.fault is not None:
                 raise UsageError("nothing follows a model error")
             state = trace.states[-1]
-            return _as_data(look(self._walk, state, self._wanted(asked, state), _PATIENCE))
+            return _as_data(look(self._walk, state, self._wanted(request, state), _PATIENCE))
 
-    def check(self, asked: Mapping[str, Any]) -> dict[str, Any]:
-        """The verdicts about the model, with the runs that one may jump into."""
+    def check(self, request: Mapping[str, Any]) -> dict[str, Any]:
+        """Return the model's verdicts and their traces, running the checker on the first call."""
         if self._check is None:
             raise UsageError("there is nothing to check here")
         with self._checking:
             if self._run is None:
                 self._run = self._check()
-        found = []
+        entries = []
         with self._lock:
             for verdict in self._run.verdicts:
                 entry: dict[str, Any] = {
@@ -136,12 +134,12 @@ class Session:
                     entry["initial"] = self._walk.number_of(verdict.trace.initial)
                     entry["steps"] = names_with_distances(self._walk.model, verdict.trace)
                     entry["ending"] = printable(ending(verdict))
-                found.append(entry)
-        known = warnings_of(self.model)  # the page has these from the start; the compiler finds others
-        return {"verdicts": found, "warnings": [_in_words(one) for one in self._run.warnings if one not in known]}
+                entries.append(entry)
+        shown = warnings_of(self.model)  # The page already shows these; the compiler may add more.
+        return {"verdicts": entries, "warnings": [_in_words(w) for w in self._run.warnings if w not in shown]}
 
-    def _trace(self, asked: Mapping[str, Any]) -> Trace:
-        initial, steps = asked.get("initial", 0), asked.get("steps", [])
+    def _trace(self, request: Mapping[str, Any]) -> Trace:
+        initial, steps = request.get("initial", 0), request.get("steps", [])
         if type(initial) is not int or not isinstance(steps, list) or not all(isinstance(s, str) for s in steps):
             raise UsageError("a run is the number of an initial state and a list of steps")
         if len(steps) > _MOST_STEPS:
@@ -149,53 +147,52 @@ class Session:
         return self._walk.trace(initial, steps)
 
     def _ending(self, trace: Trace) -> str:
-        """What is written under the last step of a run."""
         if trace.fault is not None:
             return "✗ model error"
         violated = [name for name in self._properties if self._is(name, False, trace.states[-1])]
         return f"✗ {', '.join(violated)} violated here" if violated else loop_words(trace)
 
     def _is(self, name: str, value: bool, state: State) -> bool:
-        """Whether a predicate has this value in a state; a property has none where it is not asked."""
-        one = self._properties.get(name)
-        is_asked = one is None or is_asked_in(self._walk, one, state)
-        return is_asked and satisfies(self._walk, self.predicates[name], value)(state)
+        """Return whether a predicate has this value in a state. A property has no value outside its scope."""
+        prop = self._properties.get(name)
+        applies = prop is None or is_asked_in(self._walk, prop, state)
+        return applies and satisfies(self._walk, self.predicates[name], value)(state)
 
     def _election(self, state: State, seconds: float) -> dict[str, Any] | None:
         if not hasattr(type(self._walk.model), "is_leader"):
             return None
         return _as_data(look(self._walk, state, elected(self._walk, state), seconds))
 
-    def _wanted(self, asked: Mapping[str, Any], state: State) -> Callable[[State], bool]:
-        what = asked.get("what")
-        if what == "election":
+    def _wanted(self, request: Mapping[str, Any], state: State) -> Callable[[State], bool]:
+        kind = request.get("what")
+        if kind == "election":
             return elected(self._walk, state)
-        if what == "predicate":
-            name = asked.get("name")
+        if kind == "predicate":
+            name = request.get("name")
             if not isinstance(name, str) or name not in self.predicates:
                 raise UsageError(f"there is no predicate {name}")
-            return lambda after: self._is(name, bool(asked.get("value", True)), after)
-        if what == "cell":
-            table, place, text = StateTable(self._walk.model), asked.get("place"), asked.get("text")
-            if type(place) is not int or not isinstance(text, str) or not 0 <= place < len(table.places()):
+            return lambda candidate: self._is(name, bool(request.get("value", True)), candidate)
+        if kind == "cell":
+            table, cell, text = StateTable(self._walk.model), request.get("place"), request.get("text")
+            if type(cell) is not int or not isinstance(text, str) or not 0 <= cell < len(table.places()):
                 raise UsageError("say which variable is to hold what")
-            return lambda after: table.cells(after)[place] == text
+            return lambda candidate: table.cells(candidate)[cell] == text
         raise UsageError("say what to search for: an election, a predicate, or what a variable is to hold")
 
 
-def _as_data(found: Found) -> dict[str, Any]:
-    return {"steps": found.steps, "looked": found.looked, "whole": found.whole, "depth": found.depth}
+def _as_data(result: Found) -> dict[str, Any]:
+    return {"steps": result.steps, "looked": result.looked, "whole": result.whole, "depth": result.depth}
 
 
 def _views(model: Model) -> dict[str, Predicate]:
-    """What an election says of each node: ``node 1 leads``, ``node 1 is up``."""
+    """Return the predicates ``node 1 leads`` and ``node 1 is up`` for each node, if the model defines them."""
     nodes = Trace(model, next(model.initial_states()), ()).nodes
-    found: dict[str, Predicate] = {}
-    for method, words in (("is_leader", "leads"), ("is_alive", "is up")):
+    predicates: dict[str, Predicate] = {}
+    for method, phrase in (("is_leader", "leads"), ("is_alive", "is up")):
         for node in nodes:
             if ask(Trace(model, model.dump(), ()), model.dump(), method, node) is not None:
-                found[f"{short_node_name(model, node)} {words}"] = _view(method, node)
-    return found
+                predicates[f"{short_node_name(model, node)} {phrase}"] = _view(method, node)
+    return predicates
 
 
 def _view(method: str, node: object) -> Predicate:
@@ -203,5 +200,5 @@ def _view(method: str, node: object) -> Predicate:
 
 
 def _in_words(warning: ModelWarning) -> str:
-    place = f"{place_words(warning.position)}: " if warning.position else ""
-    return printable(f"Warning: {place}{warning.words}")
+    location = f"{place_words(warning.position)}: " if warning.position else ""
+    return printable(f"Warning: {location}{warning.words}")

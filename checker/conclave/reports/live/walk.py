@@ -1,4 +1,4 @@
-"""Walks through the states of a model, by the reference interpreter: where one is, and what can happen next."""
+"""Steps through a model with the reference interpreter."""
 
 from __future__ import annotations
 
@@ -24,19 +24,18 @@ from conclave.runs.words import (
 )
 
 MOST_INITIAL = 500
-"""So many initial states are offered at most."""
 
 
 @dataclass(frozen=True)
 class Possible:
-    """A step that is enabled in a state, and what it does."""
+    """An enabled step and its effects."""
 
     step: Step
     told: TraceStep
 
 
 class Walk:
-    """A model whose states one walks through. Steps go by their names, as traces print them."""
+    """Lists enabled steps and builds traces. Steps are identified by their printed names."""
 
     def __init__(self, model: Model) -> None:
         self.model = model
@@ -46,20 +45,20 @@ class Walk:
         self._known: dict[State, list[Possible]] = {}
 
     def initial_words(self) -> list[str]:
-        """The initial states, each told by what tells it from the others."""
+        """Describe each initial state by the variables that have several initial values."""
         values = self.model.initial_values
         varying = [name for name, v in values.items() if v.kind is not InitialKind.LISTED or len(v.listed) > 1]
         names = list(self.model.variables)
-        words = []
+        descriptions = []
         for state in self.initial:
             parts = [
                 f"{name}: {variable_words(self.model.variables[name], state[names.index(name)])}" for name in varying
             ]
-            words.append(printable("; ".join(parts)) or "the initial state")
-        return words
+            descriptions.append(printable("; ".join(parts)) or "the initial state")
+        return descriptions
 
     def possible(self, state: State, number: int = 1) -> list[Possible]:
-        """Every step that is enabled in a state, in the interpreter's order. ``number``: which step of a run it is."""
+        """Return the enabled steps in the interpreter's order. ``number`` is their position in the trace."""
         if state not in self._known:
             if len(self._known) > 2000:
                 self._known.clear()
@@ -70,9 +69,9 @@ class Walk:
         return self._known[state]
 
     def trace(self, initial: int, names: Sequence[str]) -> Trace:
-        """The run of the steps with these names from an initial state; raises ``UsageError`` where there is none.
+        """Replay the named steps from an initial state, or raise ``UsageError``.
 
-        A run that is back in an earlier state is a loop from there on.
+        If the last state occurred earlier, the trace is a lasso.
         """
         if not 0 <= initial < len(self.initial):
             raise UsageError(f"there is no initial state {initial}; there are {len(self.initial)}")
@@ -81,36 +80,34 @@ class Walk:
         for number, name in enumerate(names, start=1):
             if state is None:
                 raise UsageError(f"step {number}, {name}, comes after a model error")
-            found = next((one for one in self.possible(state) if str(one.step) == name), None)
-            if found is None:
+            match = next((enabled for enabled in self.possible(state) if str(enabled.step) == name), None)
+            if match is None:
                 raise UsageError(f"step {number}, {name}, is not possible there")
-            steps.append(found.step)
-            state = found.told.state
+            steps.append(match.step)
+            state = match.told.state
             states.append(state)
         first = states.index(state)
         return replay(self.model, self.initial[initial], steps, first if first < len(steps) else None)
 
     def number_of(self, state: State) -> int:
-        """The number of an initial state; raises ``UsageError`` for one that is not offered."""
         try:
             return self.initial.index(state)
         except ValueError:
             raise UsageError(f"only the first {MOST_INITIAL} initial states can be explored") from None
 
-    def as_data(self, possible: Possible) -> dict[str, Any]:
-        """A step for the script of the page."""
-        told = possible.told
-        nodes = "" if told.actor is None else short_node_name(self.model, told.actor)
-        effects = [sent_words(self.model, message) for message in told.sent]
-        effects += [printable(f"{c.place}: {c.before} → {c.after}") for c in told.changes]
-        if told.fault is not None:
-            effects.append(printable(f"model error: {told.fault}"))
+    def as_data(self, enabled: Possible) -> dict[str, Any]:
+        step = enabled.told
+        actor = "" if step.actor is None else short_node_name(self.model, step.actor)
+        effects = [sent_words(self.model, message) for message in step.sent]
+        effects += [printable(f"{c.place}: {c.before} → {c.after}") for c in step.changes]
+        if step.fault is not None:
+            effects.append(printable(f"model error: {step.fault}"))
         return {
-            "name": str(possible.step),
-            "words": step_words(self.model, told),
-            "kind": kind_words(told),
-            "node": nodes,
-            "doc": doc_words(told.rule.doc),
+            "name": str(enabled.step),
+            "words": step_words(self.model, step),
+            "kind": kind_words(step),
+            "node": actor,
+            "doc": doc_words(step.rule.doc),
             "effects": effects,
-            "error": told.fault is not None,
+            "error": step.fault is not None,
         }

@@ -1,1 +1,1 @@
-"""One output format a file: see ``conclave.reports.output``."""
+"""The output formats, one per module. ``conclave.reports.output`` defines their interface."""

@@ -1,4 +1,4 @@
-"""Annotations of a failing suite, in the form that GitHub's workflows read: each points at a line of the model."""
+"""GitHub Actions annotations for a failing suite, each pointing to a line of the model."""
 
 from __future__ import annotations
 
@@ -15,20 +15,20 @@ from conclave.runs.words import printable
 
 _WORKSPACE = "GITHUB_WORKSPACE"
 _MOST = 10
-"""GitHub shows so many errors of a step, and drops all others."""
+"""GitHub drops further errors of a workflow step."""
 
 
 def annotation_lines(rows: Sequence[SuiteRow]) -> list[str]:
-    """A line ``::error file=…,line=…,title=…::…`` for each difference, and a ``::warning`` for each warning.
+    """Return an ``::error`` command for each difference and a ``::warning`` command for each warning.
 
-    If there are too many, each configuration has its first one before any has a second.
+    If there are too many errors, they are taken from the configurations round-robin.
     """
     by_row = [list(_of_row(row)) for row in rows]
-    found = [one for of_row in by_row for one in of_row]
-    if len(found) > _MOST:
-        found = [one for turn in zip_longest(*by_row) for one in turn if one is not None]
-        found[_MOST - 1 :] = [_error(None, "more", f"{len(found) - _MOST + 1} further differences")]
-    return [*found, *(_error(one.position, one.kind, one.words, "warning") for one in warnings_in(rows))]
+    errors = [error for batch in by_row for error in batch]
+    if len(errors) > _MOST:
+        errors = [error for batch in zip_longest(*by_row) for error in batch if error is not None]
+        errors[_MOST - 1 :] = [_error(None, "more", f"{len(errors) - _MOST + 1} further differences")]
+    return [*errors, *(_error(w.position, w.kind, w.words, "warning") for w in warnings_in(rows))]
 
 
 def _of_row(row: SuiteRow) -> Iterator[str]:
@@ -37,28 +37,28 @@ def _of_row(row: SuiteRow) -> Iterator[str]:
     if row.run is None:
         return
     for verdict in row.verdicts:
-        for words in row.differences_of(verdict.property):
+        for difference in row.differences_of(verdict.property):
             reason = f". {verdict.reason}" if verdict.reason else ""
             title = f"{row.title}: {verdict.property}"
-            yield _error(_shown(position_of(verdict, row.run), row), title, f"{words}{reason} ({row.run.title})")
-    for words in row.other_differences():
-        yield _error(_shown(place_of_class(type(row.run.model)), row), row.title, f"{words} ({row.run.title})")
+            yield _error(_shown(position_of(verdict, row.run), row), title, f"{difference}{reason} ({row.run.title})")
+    for difference in row.other_differences():
+        yield _error(_shown(place_of_class(type(row.run.model)), row), row.title, f"{difference} ({row.run.title})")
 
 
 def _shown(position: Position | None, row: SuiteRow) -> Position | None:
-    """A place that GitHub can show: the configuration's, if the model has none or is not in the workspace."""
+    """Return ``position``, or the configuration's position if that is missing or outside the workspace."""
     is_outside = position is None or (bool(os.environ.get(_WORKSPACE)) and not _in_workspace(position))
     return (row.position or position) if is_outside else position
 
 
 def _in_workspace(position: Position) -> str:
-    """The name of a file from the workspace of a workflow; empty if there is none, or the file is not in it."""
+    """Return the file's path relative to the workflow's workspace, or "" if it is not in one."""
     file, workspace = Path(position.file).resolve(), os.environ.get(_WORKSPACE)
-    top = Path(workspace).resolve() if workspace else None
-    return file.relative_to(top).as_posix() if top is not None and file.is_relative_to(top) else ""
+    root = Path(workspace).resolve() if workspace else None
+    return file.relative_to(root).as_posix() if root is not None and file.is_relative_to(root) else ""
 
 
-def _error(position: Position | None, title: str, words: str, level: str = "error") -> str:
+def _error(position: Position | None, title: str, message: str, level: str = "error") -> str:
     parts = [f"title={_escaped(printable(title), True)}"]
     if position is not None:
         parts = [
@@ -66,11 +66,10 @@ def _error(position: Position | None, title: str, words: str, level: str = "erro
             f"line={position.line}",
             *parts,
         ]
-    return f"::{level} {','.join(parts)}::{_escaped(printable(words))}"
+    return f"::{level} {','.join(parts)}::{_escaped(printable(message))}"
 
 
 def _escaped(text: str, in_property: bool = False) -> str:
-    """The text with what would end it spelled as GitHub expects."""
     text = text.replace("%", "%25").replace("\r", "%0D").replace("\n", "%0A")
     return text.replace(":", "%3A").replace(",", "%2C") if in_property else text
 

@@ -1,12 +1,11 @@
-"""A trace as JSON in the Informal Trace Format, which other viewers read.
+"""Exports a trace in the Informal Trace Format (ITF).
 
-The format: Apalache, ADR 015, https://apalache-mc.org/docs/adr/015adr-trace.html. Whole numbers are written as
-``#bigint``, sets as ``#set``, maps as ``#map``, messages on a link as a list, members of an enum by name, and an
-optional value with the tag ``None`` or ``Some``. As Quint does, ``mbt::actionTaken`` names the step that led to a
-state.
+The format is defined in Apalache's ADR 015, https://apalache-mc.org/docs/adr/015adr-trace.html. Integers become
+``#bigint``, sets ``#set``, maps ``#map``, links lists, enum members their names, and optional values variants tagged
+``None`` or ``Some``. As in Quint, ``mbt::actionTaken`` names the step that led to a state.
 
-itf-py takes whatever has just the keys ``tag`` and ``value`` for a variant, and cannot read one whose tag is ``None``
-or whose value is a number. With a third key, it reads a record.
+itf-py parses any object with exactly the keys ``tag`` and ``value`` as a variant, and fails if the tag is ``None`` or
+the value is a number. A third key makes it parse a record instead.
 """
 
 from __future__ import annotations
@@ -41,10 +40,10 @@ _ACTION = "mbt::actionTaken"
 
 
 def trace_itf(trace: Trace) -> str:
-    """The trace as JSON text.
+    """Return the trace as JSON text.
 
-    ``loop`` is the number of the state to which the last one of a lasso leads back, which is not told twice. A model
-    error that the run ends in is told in ``#meta``, since there is no state after it.
+    In a lasso, ``loop`` is the index of the state that follows the last one. A final model error has no successor
+    state, so it is reported in ``#meta``.
     """
     states = list(trace.states)
     actions = ["", *(str(step.step) for step in trace.steps if step.state is not None)]
@@ -62,51 +61,52 @@ def trace_itf(trace: Trace) -> str:
     if trace.fault is not None:
         meta["status"] = "violation"
         meta["error"] = f"{trace.steps[-1].step}: {trace.fault}"
-    told = [
+    rows = [
         {"#meta": {"index": k}, _ACTION: action, **_variables(trace, state)}
         for k, (state, action) in enumerate(zip(states, actions, strict=True))
     ]
-    whole: dict[str, Any] = {"#meta": meta, "params": [], "vars": [_ACTION, *trace.model.variables], "states": told}
+    doc: dict[str, Any] = {"#meta": meta, "params": [], "vars": [_ACTION, *trace.model.variables], "states": rows}
     if loop is not None:
-        whole["loop"] = loop
-    return json.dumps(whole, indent=1)
+        doc["loop"] = loop
+    return json.dumps(doc, indent=1)
 
 
 def _variables(trace: Trace, state: State) -> dict[str, Any]:
-    return {name: itf_value(of, value) for (name, of), value in zip(trace.model.variables.items(), state, strict=True)}
+    return {
+        name: itf_value(typ, value) for (name, typ), value in zip(trace.model.variables.items(), state, strict=True)
+    }
 
 
-def itf_value(of: Type, value: Plain) -> Any:
-    """A value of a type as the format writes it."""
-    match of:
+def itf_value(typ: Type, value: Plain) -> Any:
+    match typ:
         case BoolType():
             return bool(value)
         case IntType() | CounterType():
             return {"#bigint": str(value)}
         case EnumType() | LiteralType():
-            return of.show(value)
+            return typ.show(value)
         case OptionalType():
             if value is None:
                 return {"tag": "None", "value": {"#tup": []}, "is_some": False}
-            return {"tag": "Some", "value": itf_value(of.of, value), "is_some": True}
+            return {"tag": "Some", "value": itf_value(typ.of, value), "is_some": True}
         case UnionType():
-            variant, own = of.variant(value)
-            return {"tag": str(variant), "value": itf_value(variant, own)}
-        case ClassType() if of.cls is tuple:
-            return {"#tup": [itf_value(part, held) for part, held in zip(of.types, value, strict=True)]}
+            variant, payload = typ.variant(value)
+            return {"tag": str(variant), "value": itf_value(variant, payload)}
+        case ClassType() if typ.cls is tuple:
+            return {"#tup": [itf_value(t, v) for t, v in zip(typ.types, value, strict=True)]}
         case RecordType():
-            fields = {name: itf_value(part, held) for (name, part), held in zip(of.fields, value, strict=True)}
+            fields = {name: itf_value(t, v) for (name, t), v in zip(typ.fields, value, strict=True)}
             return fields | ({"is_record": True} if fields.keys() == {"tag", "value"} else {})
         case SaidType():
-            return {"#set": [itf_value(of.domain, message) for message in value]}
+            return {"#set": [itf_value(typ.domain, message) for message in value]}
         case MapType():
-            pairs = zip(of.keys, value, strict=True)
-            return {"#map": [[itf_value(of.domain, key), itf_value(of.of, held)] for key, held in pairs]}
+            pairs = zip(typ.keys, value, strict=True)
+            return {"#map": [[itf_value(typ.domain, key), itf_value(typ.of, v)] for key, v in pairs]}
         case SetType():
-            return {"#set": [itf_value(of.of, element) for element in sorted(value, key=of.of.index)]}
+            return {"#set": [itf_value(typ.of, element) for element in sorted(value, key=typ.of.index)]}
         case BagType() | FifoType():
-            return [itf_value(of.of, element) for element in value]
-    raise TypeError(f"no form for {of}")
+            return [itf_value(typ.of, element) for element in value]
+    raise TypeError(f"no form for {typ}")
 
 
 def _first(run: Run) -> str | None:

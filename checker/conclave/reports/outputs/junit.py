@@ -1,7 +1,6 @@
-"""``--junit FILE``: suites as JUnit XML, which every system of continuous integration reads.
+"""``--junit FILE``: suite results as JUnit XML for continuous integration.
 
-A test case for each property of each configuration, and one for its sizes and rules. A refuted property that is
-expected to be refuted passes.
+Each configuration has one test case per property and one for its sizes and rules. An expected violation passes.
 """
 
 from __future__ import annotations
@@ -17,11 +16,10 @@ from conclave.runs.words import printable
 
 
 def junit_xml(rows: Sequence[SuiteRow]) -> str:
-    """The document, with its declaration."""
-    top = ElementTree.Element("testsuites", name="conclave")
-    for model, of_model in by_model(rows):
-        suite = ElementTree.SubElement(top, "testsuite", name=printable(model))
-        for row in of_model:
+    root = ElementTree.Element("testsuites", name="conclave")
+    for model, model_rows in by_model(rows):
+        suite = ElementTree.SubElement(root, "testsuite", name=printable(model))
+        for row in model_rows:
             _cases(suite, row)
         cases = list(suite)
         suite.set("tests", str(len(cases)))
@@ -29,13 +27,13 @@ def junit_xml(rows: Sequence[SuiteRow]) -> str:
         suite.set("errors", str(sum(case.find("error") is not None for case in cases)))
         suite.set("time", f"{sum(float(case.get('time', 0)) for case in cases):.3f}")
     for name in ("tests", "failures", "errors"):
-        top.set(name, str(sum(int(suite.get(name, 0)) for suite in top)))
-    ElementTree.indent(top)
-    return '<?xml version="1.0" encoding="UTF-8"?>\n' + ElementTree.tostring(top, encoding="unicode") + "\n"
+        root.set(name, str(sum(int(suite.get(name, 0)) for suite in root)))
+    ElementTree.indent(root)
+    return '<?xml version="1.0" encoding="UTF-8"?>\n' + ElementTree.tostring(root, encoding="unicode") + "\n"
 
 
 def _cases(suite: ElementTree.Element, row: SuiteRow) -> None:
-    figures = None if row.run is None else row.run.figures
+    statistics = None if row.run is None else row.run.figures
     if row.run is None:
         case = _case(suite, row, "model")
         error = ElementTree.SubElement(case, "error", message=printable(row.mistake.split("\n")[0]))
@@ -47,11 +45,11 @@ def _cases(suite: ElementTree.Element, row: SuiteRow) -> None:
         if differences:
             failure = ElementTree.SubElement(case, "failure", message=printable("; ".join(differences)))
             failure.text = printable(_details(row, verdict))
-    case = _case(suite, row, "sizes and rules", figures.total if figures is not None else 0.0)
-    others = row.other_differences()
-    if others:
-        failure = ElementTree.SubElement(case, "failure", message=printable("; ".join(others)))
-        failure.text = printable("\n".join(others))
+    case = _case(suite, row, "sizes and rules", statistics.total if statistics is not None else 0.0)
+    other_differences = row.other_differences()
+    if other_differences:
+        failure = ElementTree.SubElement(case, "failure", message=printable("; ".join(other_differences)))
+        failure.text = printable("\n".join(other_differences))
     if row.run.warnings:
         warnings = "\n".join(f"warning: {warning}" for warning in row.run.warnings)
         ElementTree.SubElement(case, "system-err").text = printable(warnings)

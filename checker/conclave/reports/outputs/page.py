@@ -1,4 +1,4 @@
-"""A page with verdicts and diagrams, for any browser: one file that needs no network."""
+"""``--report FILE``: a self-contained HTML page with verdicts and diagrams."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The diagram of a counterexample alone, as a picture for slides and pages."""
+"""``--picture FILE``: the sequence diagram of the first counterexample, as an image."""
 
 from __future__ import annotations
 
@@ -10,8 +10,8 @@ def _of_run(run: Run) -> str | None:
     from conclave.reports.evidence import ending
     from conclave.reports.sequence.svg import sequence_svg
 
-    shown = next((verdict for verdict in run.with_traces), None)
-    return None if shown is None or shown.trace is None else f"{sequence_svg(shown.trace, ending(shown))}\n"
+    first = next((verdict for verdict in run.with_traces), None)
+    return None if first is None or first.trace is None else f"{sequence_svg(first.trace, ending(first))}\n"
 
 
 OUTPUT = Output(

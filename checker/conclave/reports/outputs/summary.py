@@ -1,4 +1,4 @@
-"""``--summary FILE``: suites in Markdown, as a forge shows them beside a failed check: differences first."""
+"""``--summary FILE``: suite results in Markdown, for display next to a failed CI check."""
 
 from __future__ import annotations
 
@@ -13,34 +13,33 @@ from conclave.runs.verdict import Outcome, Verdict
 from conclave.runs.words import printable
 
 _MOST_RUNS = 20
-"""So many runs are told; a summary has to stay small."""
 _MOST_LINES = 400
 
 
 def summary_markdown(rows: Sequence[SuiteRow]) -> str:
-    """The summary. What differs comes first, each difference with the run that shows it, folded."""
-    sign = "✅" if all(row.as_expected for row in rows) else "❌"
+    """Return the summary: first the differences, each with a collapsed trace, then a table per model."""
+    icon = "✅" if all(row.as_expected for row in rows) else "❌"
     warnings = [f"⚠️ **Warning:** {_text(str(warning))}" for warning in warnings_in(rows)]
-    parts = [f"## {sign} {words_of(rows)}", *warnings, *_differences(rows), *_matrices(rows)]
+    parts = [f"## {icon} {words_of(rows)}", *warnings, *_differences(rows), *_matrices(rows)]
     return "\n\n".join(parts) + "\n"
 
 
 def _differences(rows: Sequence[SuiteRow]) -> list[str]:
     parts: list[str] = []
-    told = 0
+    trace_count = 0
     for row in rows:
         if row.as_expected:
             continue
         lines = [f"### {_text(row.title)}"]
         if row.mistake:
             lines.append(fenced(row.mistake))
-        lines.extend(f"- {_text(words)}" for words in row.other_differences())
+        lines.extend(f"- {_text(difference)}" for difference in row.other_differences())
         parts.append("\n\n".join(lines))
         for verdict in row.verdicts:
-            for words in row.differences_of(verdict.property):
-                parts.append(f"**{_text(words)}**{_reason(row, verdict)}")
-            if row.differences_of(verdict.property) and verdict.trace is not None and told < _MOST_RUNS:
-                told += 1
+            for difference in row.differences_of(verdict.property):
+                parts.append(f"**{_text(difference)}**{_reason(row, verdict)}")
+            if row.differences_of(verdict.property) and verdict.trace is not None and trace_count < _MOST_RUNS:
+                trace_count += 1
                 parts.append(_folded(verdict))
     return parts
 
@@ -48,8 +47,8 @@ def _differences(rows: Sequence[SuiteRow]) -> list[str]:
 def _reason(row: SuiteRow, verdict: Verdict) -> str:
     assert row.run is not None
     position = position_of(verdict, row.run)
-    where = f" (`{str(position).replace('`', '')}`)" if position is not None else ""
-    return (f": {_text(verdict.reason)}" if verdict.reason else "") + where
+    location = f" (`{str(position).replace('`', '')}`)" if position is not None else ""
+    return (f": {_text(verdict.reason)}" if verdict.reason else "") + location
 
 
 def _folded(verdict: Verdict) -> str:
@@ -62,14 +61,13 @@ def _folded(verdict: Verdict) -> str:
 
 
 def _matrices(rows: Sequence[SuiteRow]) -> list[str]:
-    """A table for each algorithm: configurations by properties."""
     parts = []
-    for model, of_model in by_model(rows):
-        properties = properties_of(of_model)
+    for model, model_rows in by_model(rows):
+        properties = properties_of(model_rows)
         lines = [_line(["configuration", *map(_text, properties)]), _line(["---"] * (len(properties) + 1))]
-        for row in of_model:
-            found = {verdict.property: verdict for verdict in row.verdicts}
-            cells = [_cell(row, found.get(name)) for name in properties]
+        for row in model_rows:
+            by_property = {verdict.property: verdict for verdict in row.verdicts}
+            cells = [_cell(row, by_property.get(name)) for name in properties]
             environment = f" ({_text(row.environment)})" if row.environment else ""
             lines.append(_line([_text(row.name) + environment, *cells]))
         parts.append(f"### {_text(model)}\n\n" + "\n".join(lines))
@@ -84,21 +82,21 @@ def _cell(row: SuiteRow, verdict: Verdict | None) -> str:
     if verdict is None:
         return "–"
     differs = bool(row.differences_of(verdict.property))
-    words = verdict.outcome.marked + (", but vacuously" if verdict.vacuous else "")
+    text = verdict.outcome.marked + (", but vacuously" if verdict.vacuous else "")
     if verdict.outcome is Outcome.VIOLATED and verdict.trace is not None:
-        words += f" in {len(verdict.trace)}" if len(verdict.trace) else " from the start"
-    return f"**≠ {words}**" if differs else words
+        text += f" in {len(verdict.trace)}" if len(verdict.trace) else " from the start"
+    return f"**≠ {text}**" if differs else text
 
 
 def _text(text: str) -> str:
-    """The text in a line of Markdown, whatever it holds."""
+    """Escape text for Markdown and collapse it to one line."""
     safe = html.escape(" ".join(printable(text).split()), quote=False)
     return re.sub(r"([\\`*_\[\]|~#!])", r"\\\1", safe)
 
 
 def fenced(text: str) -> str:
-    """The text as it is, in a block that nothing in it can end."""
-    longest = max((len(run) for run in re.findall("`+", text)), default=0)
+    """Wrap text in a fence longer than any sequence of backticks that it contains."""
+    longest = max((len(ticks) for ticks in re.findall("`+", text)), default=0)
     fence = "`" * max(3, longest + 1)
     return f"{fence}text\n{printable(text)}\n{fence}"
 

@@ -1,1 +1,1 @@
-"""Sequence diagrams of traces: where everything stands, and the drawing as SVG or as text."""
+"""Sequence diagrams of traces. Start with ``layout.py``, which positions everything for ``svg.py``."""

@@ -1,4 +1,4 @@
-"""The arrows of a sequence diagram: from the step that sends a message to the one that ends it, around other boxes."""
+"""Routes the arrows of a sequence diagram from the sending step to the receiving step, around other boxes."""
 
 from __future__ import annotations
 
@@ -12,21 +12,21 @@ from conclave.runs.arrows import Arrow, Fate
 from conclave.runs.words import content_words, node_name
 
 _FALL = 0.02
-"""How steep the line of a message is that vanishes at once: those to several targets are one line."""
+"""Slope of a message that is lost when sent. It is constant, so the arrows of a broadcast coincide."""
 
 
 def ended_lines(layout: SequenceLayout) -> list[Line]:
-    """Every message that was received or lost, as a line without words."""
+    """Return an unlabeled line for each message that was received or lost."""
     lines: list[Line] = []
-    ended = [arrow for arrow in layout.flow.arrows if arrow.fate is not Fate.UNDERWAY]
-    for arrow in sorted(ended, key=lambda one: one.doubled or 0):
+    completed = [arrow for arrow in layout.flow.arrows if arrow.fate is not Fate.UNDERWAY]
+    for arrow in sorted(completed, key=lambda arrow: arrow.doubled or 0):
         start = _start(layout, arrow) if arrow.doubled is None else doubled_at(layout, arrow, lines)
         lines.append(Line((arrow,), _path(layout, arrow, start)))
     return lines
 
 
 def doubled_at(layout: SequenceLayout, copy: Arrow, lines: Iterable[Line]) -> Point:
-    """Where a message is when it is doubled: on its arrow, or half-way where that has none."""
+    """Return where a message is duplicated: on its arrow, or halfway between the lanes if it has no arrow there."""
     assert copy.doubled is not None
     y = layout.row_y(copy.doubled)
     for line in lines:
@@ -39,13 +39,13 @@ def doubled_at(layout: SequenceLayout, copy: Arrow, lines: Iterable[Line]) -> Po
 
 
 def towards(layout: SequenceLayout, arrow: Arrow) -> float:
-    """1 for a message to the right, or to its own sender; -1 for one to the left."""
+    """Return 1 for a message that goes right or to its own sender, and -1 for one that goes left."""
     source, target = layout.flow.lane(arrow.message.source), layout.flow.lane(arrow.message.target)
     return 1.0 if target >= source else -1.0
 
 
 def _start(layout: SequenceLayout, arrow: Arrow) -> Point:
-    """Where an arrow leaves: the lower edge of the box that sent it, on the side that it goes to."""
+    """Return the start of an arrow: the bottom edge of the sender's box, on the side facing the target."""
     x = layout.lane_x(layout.flow.lane(arrow.message.source))
     if arrow.sent == 0:
         return Point(x, TOP / 2)
@@ -56,84 +56,80 @@ def _start(layout: SequenceLayout, arrow: Arrow) -> Point:
 
 
 def _path(layout: SequenceLayout, arrow: Arrow, start: Point) -> tuple[Point, ...]:
-    """From there to where the message is received; one that is lost ends on the way."""
+    """Return the path from ``start`` to the receiving step. The path of a lost message stops short."""
     assert arrow.end is not None
-    to, x, y = towards(layout, arrow), layout.lane_x(layout.flow.lane(arrow.message.target)), layout.row_y(arrow.end)
+    sign, x, y = towards(layout, arrow), layout.lane_x(layout.flow.lane(arrow.message.target)), layout.row_y(arrow.end)
     box = layout.boxes.get(arrow.end)
-    half = DOT / 2 if box is None else box.width / 2
+    half_width = DOT / 2 if box is None else box.width / 2
     if arrow.message.source == arrow.message.target:
-        bulge = max(start.x, x + half) + 24
-        tip = (Point(bulge, y),) if arrow.fate is Fate.LOST else (Point(bulge, y), Point(x + half, y))
+        bulge = max(start.x, x + half_width) + 24
+        tip = (Point(bulge, y),) if arrow.fate is Fate.LOST else (Point(bulge, y), Point(x + half_width, y))
         return (start, Point(bulge, start.y + 8), *tip)
     if arrow.fate is Fate.VANISHED:
-        end = Point(x - to * 9, start.y + abs(x - start.x) * _FALL)
+        end = Point(x - sign * 9, start.y + abs(x - start.x) * _FALL)
     elif arrow.fate is Fate.DROPPED:
-        end = Point(x - to * (half + 9), y - 8)
+        end = Point(x - sign * (half_width + 9), y - 8)
     elif arrow.fate is Fate.LOST:
-        end = Point(x - to * layout.spacing / 2, y)
+        end = Point(x - sign * layout.spacing / 2, y)
     else:
-        end = Point(x - to * half, y - (6 if box is not None and box.height >= BOX else 0))
-    others = [one.area for number, one in layout.boxes.items() if number not in (arrow.sent, arrow.end)]
-    return route(start, end, others)
+        end = Point(x - sign * half_width, y - (6 if box is not None and box.height >= BOX else 0))
+    obstacles = [obstacle.area for number, obstacle in layout.boxes.items() if number not in (arrow.sent, arrow.end)]
+    return route(start, end, obstacles)
 
 
 def arrow_title(flow: Flow, arrow: Arrow) -> str:
-    """Everything about a message in a sentence, for its tooltip."""
     model = flow.trace.model
     message = arrow.message
     names = f"{node_name(model, message.source)} to {node_name(model, message.target)}"
-    begun = f"sent in step {arrow.sent}" if arrow.sent else "on its way from the beginning"
-    copied = f", duplicated in step {arrow.doubled}" if arrow.doubled is not None else ""
+    origin = f"sent in step {arrow.sent}" if arrow.sent else "on its way from the beginning"
+    duplication = f", duplicated in step {arrow.doubled}" if arrow.doubled is not None else ""
     is_down = flow.is_down(flow.lane(message.target), arrow.sent)
-    ended = {
+    outcome = {
         Fate.RECEIVED: f"received in step {arrow.end}",
         Fate.LOST: f"lost in step {arrow.end}",
         Fate.DROPPED: f"dropped in step {arrow.end}",
         Fate.VANISHED: f"lost, because its target {'is down' if is_down else 'cannot be reached'}",
         Fate.UNDERWAY: "still on its way at the end",
     }[arrow.fate]
-    return f"{content_words(model, message)}: {names}, {begun}{copied}, {ended}"
+    return f"{content_words(model, message)}: {names}, {origin}{duplication}, {outcome}"
 
-
-# Ways around boxes.
 
 _MARGIN = 4.0
-"""So far from a box an arrow turns."""
+"""Clearance between an arrow and a box."""
 _MOST = 8
-"""So many boxes an arrow goes around at most."""
 
 
 def route(start: Point, end: Point, boxes: Sequence[Area]) -> tuple[Point, ...]:
-    """The points of a line that runs through none of the boxes; where that takes too many turns, a straight one."""
+    """Return a polyline that avoids the boxes, or a straight line if that takes too many detours."""
     path = _around(start, end, boxes, _MOST)
     return (start, end) if path is None else _pulled(path, boxes)
 
 
-def _around(start: Point, end: Point, boxes: Sequence[Area], most: int) -> tuple[Point, ...] | None:
+def _around(start: Point, end: Point, boxes: Sequence[Area], budget: int) -> tuple[Point, ...] | None:
     hit = [box for box in boxes if box.is_crossed(start, end)]
     if not hit:
         return (start, end)
-    if most == 0:
+    if budget == 0:
         return None
-    box = min(hit, key=lambda one: abs((one.left + one.right) / 2 - start.x))
+    box = min(hit, key=lambda area: abs((area.left + area.right) / 2 - start.x))
     corners = _turns(start, end, box.grown(_MARGIN))
-    first = _around(start, corners[0], boxes, most - 1)
-    last = _around(corners[-1], end, boxes, most - 1)
+    first = _around(start, corners[0], boxes, budget - 1)
+    last = _around(corners[-1], end, boxes, budget - 1)
     return None if first is None or last is None else (*first, *corners[1:-1], *last)
 
 
 def _turns(start: Point, end: Point, box: Area) -> list[Point]:
-    """The corners of a box on the side on which it is less out of the way, in the order in which they are passed."""
+    """Return the corners on the side of the box that needs the smaller detour, in order of travel."""
     dx, dy = end.x - start.x, end.y - start.y
     corners = [Point(x, y) for x in (box.left, box.right) for y in (box.top, box.bottom)]
-    off = {corner: dx * (corner.y - start.y) - dy * (corner.x - start.x) for corner in corners}
-    sides = [[c for c in corners if off[c] > 0], [c for c in corners if off[c] <= 0]]
-    side = min(filter(None, sides), key=lambda one: max(abs(off[corner]) for corner in one))
+    offsets = {corner: dx * (corner.y - start.y) - dy * (corner.x - start.x) for corner in corners}
+    sides = [[c for c in corners if offsets[c] > 0], [c for c in corners if offsets[c] <= 0]]
+    side = min(filter(None, sides), key=lambda points: max(abs(offsets[corner]) for corner in points))
     return sorted(side, key=lambda corner: dx * corner.x + dy * corner.y)
 
 
 def _pulled(path: tuple[Point, ...], boxes: Sequence[Area]) -> tuple[Point, ...]:
-    """The path without the turns that it does not need."""
+    """Remove the bends that avoid no box."""
     kept = [path[0]]
     for k in range(1, len(path) - 1):
         if any(box.is_crossed(kept[-1], path[k + 1]) for box in boxes):

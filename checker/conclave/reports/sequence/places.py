@@ -1,7 +1,7 @@
-"""Where words stand in a sequence diagram: each beside what it is about, and nothing runs through it.
+"""Greedy placement of labels in a sequence diagram, next to their subject and clear of other elements.
 
-The best place for the words of a message is under the tip of its arrow. Where something is in the way, others along the
-arrow are tried, and the words in several lines. Where there is none, the caller has to make room.
+A message label goes below the arrowhead if possible, then elsewhere along the arrow, then wrapped. If no candidate
+fits, the caller must enlarge the row.
 """
 
 from __future__ import annotations
@@ -14,19 +14,20 @@ from itertools import pairwise
 from conclave.reports.sequence.labels import LABEL_LINE, LETTER, Area, Ground, Label, Point
 
 _BESIDE, _BELOW = 7.0, 4.0
-"""So far from its arrow a label stands, to its side and above or below."""
+"""Offset of a label from its arrow."""
 _MARGIN = 2.5
-"""So far it is from everything else, at least."""
+"""Minimum distance from a label to any other element."""
 _STEP = 14.0
-"""From one place along an arrow to the next that is tried."""
 _MOST_LINES = 4
 
 
 @dataclass(frozen=True)
 class Places:
-    """What is taken of the ground. within: what words may not go beyond. lanes: lines that are better not covered.
+    """Chooses among candidate labels and reserves their space.
 
-    may_hide: where all else fails, words may interrupt an arrow.
+    bounds: the rectangle that labels must stay in.
+    lanes: the x coordinates of the lanes, which labels avoid if possible.
+    may_hide: whether a label may mask an arrow as a last resort.
     """
 
     ground: Ground
@@ -35,20 +36,20 @@ class Places:
     may_hide: bool
 
     def take_first(self, labels: Iterable[Label]) -> Label | None:
-        """The first label that has room, preferably one that covers no lane; its place is taken."""
-        rest: list[Label] = []
+        """Reserve and return the first label that fits, preferring those that cover no lane."""
+        fallbacks: list[Label] = []
         for label in labels:
             area = label.area
             if not area.is_in(self.within):
                 continue
             if self._covers_lane(area) or not self.ground.is_free(area.grown(_MARGIN)):
-                rest.append(label)
+                fallbacks.append(label)
             else:
                 return self._taken(label)
-        for label in rest:
+        for label in fallbacks:
             if self.ground.is_free(label.area.grown(_MARGIN)):
                 return self._taken(label)
-        for label in rest if self.may_hide else ():
+        for label in fallbacks if self.may_hide else ():
             if self.ground.has_only_lines(label.area.grown(_MARGIN)):
                 return self._taken(replace(label, hides=True))
         return None
@@ -61,37 +62,37 @@ class Places:
         return label
 
 
-def along(path: tuple[Point, ...], words: str, width: float) -> Iterator[Label]:
-    """Labels along a line, from its end to its beginning, below it and above; then in lines of such a width."""
-    for form in _forms(words, width):
-        high = form.count("\n") * LABEL_LINE
+def along(path: tuple[Point, ...], text: str, width: float) -> Iterator[Label]:
+    """Yield labels below and above a path, from its end backward: first on one line, then wrapped to ``width``."""
+    for wrapped in _forms(text, width):
+        extra_height = wrapped.count("\n") * LABEL_LINE
         for at, falls_right in _points(path):
             before, after = (-_BESIDE, "end"), (_BESIDE, "start")
-            (low, low_anchor), (up, up_anchor) = (before, after) if falls_right else (after, before)
-            yield Label(form, Point(at.x + low, at.y + _BELOW + 9), low_anchor)
-            yield Label(form, Point(at.x + up, at.y - _BELOW - 2 - high), up_anchor)
+            (below_dx, below_anchor), (above_dx, above_anchor) = (before, after) if falls_right else (after, before)
+            yield Label(wrapped, Point(at.x + below_dx, at.y + _BELOW + 9), below_anchor)
+            yield Label(wrapped, Point(at.x + above_dx, at.y - _BELOW - 2 - extra_height), above_anchor)
 
 
-def beside(area: Area, words: str, width: float, side: float) -> Iterator[Label]:
-    """Labels beside something, to the right (1) or the left (-1)."""
+def beside(area: Area, text: str, width: float, side: float) -> Iterator[Label]:
+    """Yield labels to the right (``side`` > 0) or left of an area."""
     x = area.right + _BELOW if side > 0 else area.left - _BELOW
-    for form in _forms(words, width):
-        yield Label(form, Point(x, (area.top + area.bottom) / 2 + 4), "start" if side > 0 else "end")
+    for wrapped in _forms(text, width):
+        yield Label(wrapped, Point(x, (area.top + area.bottom) / 2 + 4), "start" if side > 0 else "end")
 
 
-def _forms(words: str, width: float) -> Iterable[str]:
-    """The words in a line, and in several that are no wider, or half as wide, if words allow."""
-    forms = {words: 1}
-    for most in (width, width / 2):
-        letters = max(int(most / LETTER), *map(len, words.split()), 1)
-        lines = textwrap.wrap(words, letters, break_long_words=False, break_on_hyphens=False)
+def _forms(text: str, width: float) -> Iterable[str]:
+    """Return the text on one line, wrapped to ``width``, and wrapped to half of it, without breaking words."""
+    variants = {text: 1}
+    for max_width in (width, width / 2):
+        chars = max(int(max_width / LETTER), *map(len, text.split()), 1)
+        lines = textwrap.wrap(text, chars, break_long_words=False, break_on_hyphens=False)
         if len(lines) <= _MOST_LINES:
-            forms["\n".join(lines)] = len(lines)
-    return forms
+            variants["\n".join(lines)] = len(lines)
+    return variants
 
 
 def _points(path: tuple[Point, ...]) -> Iterator[tuple[Point, bool]]:
-    """Points of a line from its end on, each with whether the line falls to the right there."""
+    """Yield points from the end of a path backward, each with whether the path descends to the right there."""
     for b, a in pairwise(reversed(path)):
         dx, dy = a.x - b.x, a.y - b.y
         steps = max(int((dx * dx + dy * dy) ** 0.5 / _STEP), 1)

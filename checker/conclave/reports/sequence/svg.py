@@ -1,4 +1,4 @@
-"""The sequence diagram of a trace as SVG, drawn without help of a browser."""
+"""Renders the sequence diagram of a trace as SVG."""
 
 from __future__ import annotations
 
@@ -29,12 +29,11 @@ from conclave.runs.words import node_name, step_words
 
 _HEAD = 34.0
 _ROUND = 9.0
-"""So far before and behind a turn a line is round."""
 
 
 @dataclass(frozen=True)
 class Drawing:
-    """A diagram in two pictures of one width: the names of the lanes, which stay in view, and the lanes."""
+    """A diagram as two SVGs of equal width: the lane names, which stay in view, and the scrolling body."""
 
     head: Markup
     body: Markup
@@ -43,15 +42,16 @@ class Drawing:
 
 
 def draw(
-    flow: Flow, ending: str = "", bad: bool = False, folded: frozenset[int] = frozenset(), room: float = WIDE
+    flow: Flow, caption: str = "", is_violation: bool = False, folded: frozenset[int] = frozenset(), room: float = WIDE
 ) -> Drawing:
-    """The diagram of a trace.
+    """Draw the diagram of a trace.
 
-    ``ending`` is written under its last step (``bad``: as the violation that it is). ``folded``: steps that are to
-    take little room. ``room``: lanes shrink until the diagram is no wider, as long as they can be read.
+    caption: the text under the last step, highlighted if ``is_violation``.
+    folded: the steps to collapse.
+    max_width: the width to fit, as long as the lanes stay legible.
     """
     layout = layout_of(flow, folded, room)
-    height = layout.height + ENDING_LINE * len(ending_lines(layout, ending)) + 4
+    height = layout.height + ENDING_LINE * len(ending_lines(layout, caption)) + 4
     shade, *bracket = loop(layout) or [NOTHING]
     head = element("svg", _names(layout), **_frame(layout.width, _HEAD, "names"))
     body = element(
@@ -64,7 +64,7 @@ def draw(
         join(_link_steps(layout)),
         join(across(layout)),
         join(cuts(layout)),
-        end_of_run(layout, ending, bad),
+        end_of_run(layout, caption, is_violation),
         _numbers(layout, bracket),
         role="img",
         aria_label=f"Sequence diagram of {len(flow.trace)} steps",
@@ -73,12 +73,9 @@ def draw(
     return Drawing(head, body, layout.width, height)
 
 
-def sequence_svg(trace: Trace, ending: str = "", is_light: bool = False) -> str:
-    """The diagram as a picture that stands alone, with its own colors: dark where the reader prefers that.
-
-    ``is_light``: it is never dark, for places whose own color does not follow the reader's preference.
-    """
-    drawing = draw(flow_of(trace), ending, bad=bool(ending) and not ending.startswith("✓"))
+def sequence_svg(trace: Trace, caption: str = "", is_light: bool = False) -> str:
+    """Return a standalone SVG that follows the viewer's dark mode setting, unless ``is_light``."""
+    drawing = draw(flow_of(trace), caption, is_violation=bool(caption) and not caption.startswith("✓"))
     width, height = drawing.width, _HEAD + drawing.height
     colors = ("colors.css",) if is_light else ("colors.css", "dark.css")
     style = Markup("".join(map(resource, (*colors, "sequence/sequence.css"))))
@@ -108,8 +105,8 @@ def _frame(width: float, height: float, name: str) -> dict[str, object]:
 def _names(layout: SequenceLayout) -> Markup:
     model = layout.flow.trace.model
     names = []
-    for k, node in enumerate(layout.flow.lanes):
-        full = "the system" if node is None else node_name(model, node)
+    for k, party in enumerate(layout.flow.lanes):
+        full = "the system" if party is None else node_name(model, party)
         shown = cut(full, int((layout.spacing - 10) / 7.6))
         text = element("text", shown, element("title", full), class_="lane-name", x=layout.lane_x(k), y=22.0)
         names.append(text)
@@ -135,18 +132,18 @@ def _rows(layout: SequenceLayout) -> list[Markup]:
 
 
 def _numbers(layout: SequenceLayout, bracket: list[Markup]) -> Markup:
-    """The numbers of the steps and the bracket of a loop, which stay in view where lanes are scrolled sideways."""
-    ground = element("rect", class_="ground", x=0.0, y=0.0, width=GUTTER - 6, height=layout.rows_end)
+    """Draw the step numbers and the loop bracket, which stay in view during horizontal scrolling."""
+    background = element("rect", class_="ground", x=0.0, y=0.0, width=GUTTER - 6, height=layout.rows_end)
     numbers = [
         element("text", number or "start", class_="number", x=GUTTER - 12, y=layout.row_y(number) + 4, data_step=number)
         for number in range(len(layout.flow.trace) + 1)
     ]
-    return element("g", ground, *bracket, *numbers, class_="numbers")
+    return element("g", background, *bracket, *numbers, class_="numbers")
 
 
 def _line(layout: SequenceLayout, line: Line) -> Markup:
     arrow, end = line.arrows[0], line.end
-    parts = [element("title", "\n".join(arrow_title(layout.flow, each) for each in line.arrows))]
+    parts = [element("title", "\n".join(arrow_title(layout.flow, member) for member in line.arrows))]
     path = _path(line.path)
     parts += [element("path", class_="hit", d=path), element("path", class_="shaft", d=path)]
     if arrow.fate is Fate.UNDERWAY:
@@ -156,29 +153,27 @@ def _line(layout: SequenceLayout, line: Line) -> Markup:
     else:
         cross = f"M{end.x - 5:g},{end.y - 5:g} l10,10 m0,-10 l-10,10"
         parts.append(element("path", class_="cross", d=cross))
-    arrows = " ".join(str(layout.flow.arrows.index(each)) for each in line.arrows)
+    arrows = " ".join(str(layout.flow.arrows.index(member)) for member in line.arrows)
     return element("g", *parts, **_steps_of(layout, arrow), data_arrows=arrows)
 
 
 def _label(layout: SequenceLayout, line: Line) -> Markup:
-    """The words of a message, which stand above the lines of all others."""
     if line.label is None:
         return NOTHING
     return element("g", words(line.label, "message"), **_steps_of(layout, line.arrows[0]))
 
 
 def _steps_of(layout: SequenceLayout, arrow: Arrow) -> dict[str, object]:
-    """What the player looks for, to mark the messages of a step."""
+    """Return the attributes by which the player highlights the messages of a step."""
     sent = arrow.sent if arrow.doubled is None else arrow.doubled
     aside = " aside" if {sent, arrow.end} & layout.flow.trace.aside else ""
     return {"class_": f"arrow {arrow.fate.value}{aside}", "data_sent": sent, "data_end": arrow.end}
 
 
 def _path(points: tuple[Point, ...]) -> str:
-    """A line from point to point, round where it turns."""
     parts = [f"M{_at(points[0])}"]
-    for before, turn, after in zip(points, points[1:], points[2:], strict=False):
-        parts.append(f"L{_at(_towards(turn, before))} Q{_at(turn)} {_at(_towards(turn, after))}")
+    for before, corner, after in zip(points, points[1:], points[2:], strict=False):
+        parts.append(f"L{_at(_towards(corner, before))} Q{_at(corner)} {_at(_towards(corner, after))}")
     return " ".join([*parts, f"L{_at(points[-1])}"])
 
 
@@ -187,10 +182,10 @@ def _at(point: Point) -> str:
 
 
 def _towards(start: Point, end: Point) -> Point:
-    """A little way from one point to another, at most half of it."""
+    """Return the point one corner radius from ``start`` toward ``end``, at most halfway."""
     dx, dy = end.x - start.x, end.y - start.y
-    part = min(_ROUND / max((dx * dx + dy * dy) ** 0.5, 1e-6), 0.5)
-    return Point(start.x + dx * part, start.y + dy * part)
+    fraction = min(_ROUND / max((dx * dx + dy * dy) ** 0.5, 1e-6), 0.5)
+    return Point(start.x + dx * fraction, start.y + dy * fraction)
 
 
 def _head(before: Point, tip: Point) -> str:
@@ -204,7 +199,7 @@ def _head(before: Point, tip: Point) -> str:
 def _box(layout: SequenceLayout, box: Box) -> Markup:
     step, flow = box.step, layout.flow
     x, y, width, height = box.center.x, box.center.y, box.width, box.height
-    sign = sign_of(flow, step)
+    icon = sign_of(flow, step)
     parts = [
         element("title", step_words(flow.trace.model, step)),
         element(
@@ -212,32 +207,30 @@ def _box(layout: SequenceLayout, box: Box) -> Markup:
         ),
     ]
     lines = box.text.split("\n") if box.text else []
-    for k, words_ in enumerate(lines):
-        low = y + 4 + (k - (len(lines) - 1) / 2) * (BOX_LINE + 1)
-        parts.append(element("text", words_, x=x + (7.0 if sign else 0.0), y=low))
-    if sign:
-        at = x - max(map(len, lines)) * BOX_LETTER / 2 - 2 if lines else x
-        parts.append(element("path", class_=sign, d=STAR if sign == "star" else "M-4,-4 L4,4 M4,-4 L-4,4",
-                             transform=f"translate({at:.1f} {y:g})"))  # fmt: skip
+    for k, line in enumerate(lines):
+        baseline = y + 4 + (k - (len(lines) - 1) / 2) * (BOX_LINE + 1)
+        parts.append(element("text", line, x=x + (7.0 if icon else 0.0), y=baseline))
+    if icon:
+        icon_x = x - max(map(len, lines)) * BOX_LETTER / 2 - 2 if lines else x
+        parts.append(element("path", class_=icon, d=STAR if icon == "star" else "M-4,-4 L4,4 M4,-4 L-4,4",
+                             transform=f"translate({icon_x:.1f} {y:g})"))  # fmt: skip
     kind = "error" if step.fault is not None else step.rule.kind.value
     aside = "aside" if step.number in flow.trace.aside else ""
-    return element("g", *parts, class_=" ".join(filter(None, ["box", kind, sign, aside])), data_step=step.number)
+    return element("g", *parts, class_=" ".join(filter(None, ["box", kind, icon, aside])), data_step=step.number)
 
 
 def _dots(layout: SequenceLayout) -> list[Markup]:
-    """The steps that are folded."""
     flow, dots = layout.flow, []
     for step in flow.trace:
         lane = flow.lane_of(step)
         if step.number in layout.folded and lane is not None:
             x, y = layout.lane_x(lane), layout.row_y(step.number)
-            words = element("title", step_words(flow.trace.model, step))
-            dots.append(element("circle", words, class_="box folded", cx=x, cy=y, r=4.5, data_step=step.number))
+            title = element("title", step_words(flow.trace.model, step))
+            dots.append(element("circle", title, class_="box folded", cx=x, cy=y, r=4.5, data_step=step.number))
     return dots
 
 
 def _link_steps(layout: SequenceLayout) -> list[Markup]:
-    """Marks for steps that stand on no lane: a link that doubles a message."""
     marks = []
     for number, (point, label) in layout.doublings.items():
         marks.append(element("circle", class_="doubled", cx=point.x, cy=point.y, r=4.0, data_step=number))

@@ -1,1 +1,5 @@
-"""One HTML file that explores a model by itself: steps and properties as JavaScript, and a search."""
+"""Exports a model as one HTML file that explores it in the browser, without Python or a server.
+
+Start with ``standalone_page.py``. ``javascript.py`` compiles steps and properties, and the ``.js`` files search and
+draw.
+"""

@@ -1,4 +1,4 @@
-"""The page that explores a model within a report: one may leave a counterexample at any step and go another way."""
+"""Embeds a standalone explorer in a report, so that a reader can branch off from any step of a counterexample."""
 
 from __future__ import annotations
 
@@ -16,15 +16,15 @@ from conclave.runs.trace import Trace
 from conclave.runs.verdict import Run
 
 MOST_STEPS = 500
-"""A model with more different steps is not put into a report: that would take longer than many checks."""
+"""Models with more rule instances are not embedded: generating the page would take longer than most checks."""
 
 
 @dataclass(frozen=True)
 class Explorer:
-    """What a report has for the readers of a run who want to leave it.
+    """The explorer for the traces of one result.
 
-    identity: of the element that holds the page. page: None where the report does not hold it; then it names the
-    command that explores the model.
+    element_id: the id of the element that holds the page.
+    page: None if the page is not embedded; the report then shows the ``conclave explore`` command.
     """
 
     run: Run
@@ -33,7 +33,7 @@ class Explorer:
 
     @property
     def markup(self) -> Markup:
-        """The page, packed."""
+        """The hidden element with the compressed page."""
         return (
             NOTHING
             if self.page is None
@@ -45,27 +45,26 @@ class Explorer:
         return Walk((self.page and self.page.model) or self.run.model)
 
     def data(self, trace: Trace) -> dict[str, Any]:
-        """For the script of the report: the command, and where the run is in the page."""
-        found: dict[str, Any] = {"command": f"conclave explore {self.run.title}"}
+        """Return the command and the steps that reproduce the trace in the page, for the report's script."""
+        data: dict[str, Any] = {"command": f"conclave explore {self.run.title}"}
         if self.page is not None and trace.initial in self._walk.initial:
-            found |= {"page": self.identity, "initial": self._walk.number_of(trace.initial)}
-            found["steps"] = names_with_distances(self._walk.model, trace)
-        return found
+            data |= {"page": self.identity, "initial": self._walk.number_of(trace.initial)}
+            data["steps"] = names_with_distances(self._walk.model, trace)
+        return data
 
 
-def explorer_of(run: Run, identity: str = "explorer", is_held: bool = True) -> Explorer | None:
-    """What a report about a run has; None where it shows no steps that one could leave. is_held: with the page."""
+def explorer_of(run: Run, element_id: str = "explorer", is_held: bool = True) -> Explorer | None:
+    """Return the explorer for a result, or None if it has no traces."""
     if all(verdict.trace is None for verdict in run.verdicts):
         return None
     if has_tables(run.model) and not (run.figures and run.figures.complete):
-        is_held = False  # a page cannot call Python for the steps that the search has not taken
+        is_held = False  # The page cannot call Python for steps that the search never took.
     try:
         page = standalone_page(run.name, run.model, lambda names: run, MOST_STEPS) if is_held else None
     except ConclaveError:
         page = None
-    return Explorer(run, identity, page)
+    return Explorer(run, element_id, page)
 
 
 def scripts_of(*explorers: Explorer | None) -> list[str]:
-    """The scripts of the pages that a report holds."""
-    return [script for one in explorers if one is not None and one.page is not None for script in one.page.scripts]
+    return [script for e in explorers if e is not None and e.page is not None for script in e.page.scripts]

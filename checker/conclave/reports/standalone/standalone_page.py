@@ -1,4 +1,4 @@
-"""The file itself: the client of the live page, whose questions are answered by the model in the page."""
+"""Assembles the standalone page from the live page's client and a script that answers its requests locally."""
 
 from __future__ import annotations
 
@@ -30,58 +30,58 @@ from conclave.runs.verdict import Outcome, Run
 from conclave.runs.words import printable
 
 MOST_STEPS = 6000
-"""A page with more steps would take a browser too long to read."""
+"""A page with more rule instances would take a browser too long to load."""
 
 _SCRIPTS = ("values.js", "search.js", "flow.js", "places.js", "layout.js", "diagram.js", "answers.js")
 
 
 @dataclass(frozen=True)
 class StandalonePage:
-    """A page that explores a model without Python, server or network. Notebooks show it as it is."""
+    """A page that explores a model without Python, a server or a network. Notebooks display it inline."""
 
     title: str
     html: str
     scripts: tuple[str, ...] = ()
-    """Those in it, for the policy of a page that opens this one in a frame."""
+    """The page's scripts, for the content security policy of a page that frames it."""
     model: Model | None = field(default=None, compare=False, repr=False)
-    """The model whose steps the page takes."""
+    """The model that was compiled into the page."""
 
     def save(self, path: str | PathLike[str]) -> None:
-        """Write the page to a file; it opens from anywhere."""
         try:
             replace_file(Path(path), self.html)
-        except OSError as problem:
-            raise UsageError(f"{fspath(path)} cannot be written: {problem.strerror}") from None
+        except OSError as error:
+            raise UsageError(f"{fspath(path)} cannot be written: {error.strerror}") from None
 
     def _repr_html_(self) -> str:
         return str(element("iframe", srcdoc=self.html, title=self.title, style="width: 100%; height: 700px; border: 0"))
 
 
 def standalone_page(
-    name: str, model: Model, check: Callable[[Sequence[str]], Run], most: int | None = None
+    name: str, model: Model, check: Callable[[Sequence[str]], Run], limit: int | None = None
 ) -> StandalonePage:
-    """The page of a model, which checks state properties in the browser.
+    """Build the page of a model. It checks state properties in the browser.
 
-    name: under which the model was asked for. check: finds out about properties that the page cannot check, given their
-    names: those of runs, and all where not every initial state is in the page. The page takes over what that tells.
-    Raises ``UsageError`` where the model has more than ``most`` different steps (``MOST_STEPS``).
+    name: the name by which the user selected the model.
+    check: checks the named properties in advance. It receives those that the page cannot check: temporal properties,
+        and all properties if the page omits some initial states.
+    limit: the maximum number of rule instances (default ``MAX_INSTANCES``). Exceeding it raises ``UsageError``.
     """
     unclaimed, title = not_claimed(type(model)), title_of(name, model)
-    properties = [one for one in state_properties(model) if one.name not in unclaimed]
+    properties = [prop for prop in state_properties(model) if prop.name not in unclaimed]
     if has_tables(model):
         from conclave.checking.actor_verdicts import with_all_steps
 
-        model = with_all_steps(model, [one.name for one in properties])
-    system, most = compile_model(model, properties), most or MOST_STEPS
-    if len(system.instances) > most:
+        model = with_all_steps(model, [prop.name for prop in properties])
+    system, limit = compile_model(model, properties), limit or MOST_STEPS
+    if len(system.instances) > limit:
         raise UsageError(
-            f"{title} has {len(system.instances)} different steps; a page can hold {most}. Use fewer nodes, or "
+            f"{title} has {len(system.instances)} different steps; a page can hold {limit}. Use fewer nodes, or "
             "explore the model without --output"
         )
-    names = [one.name for one in temporal_properties(model) if one.name not in unclaimed]
-    names += [one.name for one in further_properties(model)]
+    names = [prop.name for prop in temporal_properties(model) if prop.name not in unclaimed]
+    names += [prop.name for prop in further_properties(model)]
     if count_initial(model) > MOST_INITIAL:
-        names = [*(one.name for one in properties), *names]
+        names = [*(prop.name for prop in properties), *names]
     data = ModelData(system, properties, title, _told(system.model, check(names)) if names else ())
     summary = " ".join((type(model).__doc__ or "").split("\n\n")[0].split())
     script = program(data)
@@ -91,15 +91,14 @@ def standalone_page(
 
 
 def program(data: ModelData) -> str:
-    """The script that answers the questions of the page; the same text runs as its worker."""
+    """Return the script that handles the page's requests. It also runs as the page's web worker."""
     functions = as_script(data.printer, data.functions()) + packing(data.system)
     scripts = [resource(name, "conclave.reports.standalone") for name in ("machine.js", *_SCRIPTS)]
     return "\n".join([scripts[0], f"const about = {literal(data.data())};", functions, *scripts[1:]])
 
 
 def _told(model: Model, run: Run) -> list[dict[str, Any]]:
-    """Verdicts as the page tells them, with the runs that refute properties."""
-    walk, found = Walk(model), []
+    simulator, entries = Walk(model), []
     for verdict in run.verdicts:
         if (verdict.property, verdict.outcome) == (NO_MODEL_ERROR.name, Outcome.HOLDS):
             continue
@@ -109,8 +108,8 @@ def _told(model: Model, run: Run) -> list[dict[str, Any]]:
             "outcome": verdict.outcome.value,
             "reason": printable(vacuous or verdict.reason or verdict.scope),
         }
-        if verdict.trace is not None and verdict.trace.initial in walk.initial:
-            entry["initial"] = walk.number_of(verdict.trace.initial)
+        if verdict.trace is not None and verdict.trace.initial in simulator.initial:
+            entry["initial"] = simulator.number_of(verdict.trace.initial)
             entry["steps"] = names_with_distances(model, verdict.trace)
-        found.append(entry)
-    return found
+        entries.append(entry)
+    return entries
