@@ -1,7 +1,6 @@
 """Attributes a violation to faults, broken links, message reordering or unlucky random choices.
 
-This is used for properties that depend on how the run continues. A cause is reported only if a counterfactual confirms
-it.
+This serves properties that depend on how the run continues. Only causes that a counterfactual confirms are reported.
 """
 
 from __future__ import annotations
@@ -97,10 +96,7 @@ class Blame:
             if is_algorithm and step.rule.network is None:
                 occurrences.setdefault(step.step, []).append(str(step.number))
         needed = islice(filter(self.otherwise.ends_without, occurrences), MOST_OWN)
-        phrases = [
-            f"{essential} in step{'s' * (len(occurrences[essential]) > 1)} {listed(occurrences[essential])}"
-            for essential in needed
-        ]
+        phrases = [f"{s} in step{'s' * (len(occurrences[s]) > 1)} {listed(occurrences[s])}" for s in needed]
         return [f"without {', or without '.join(phrases)}, the property would hold"] if phrases else []
 
     def of_faults(self, reported: Collection[int]) -> list[str]:
@@ -154,10 +150,10 @@ class Blame:
 
     def _is_followed(self, crash: TraceStep, party: Plain) -> bool:
         """Return whether the party is leader when it crashes, or is followed by a live node in the last state."""
-        query, last = self.plights.ask, self.trace.states[-1]
-        survivors = (i for i in self.trace.nodes if i != party and query(last, "is_alive", i) is True)
-        return query(crash.before, "is_leader", party) is True or any(
-            query(last, "leader_of", i) == party for i in survivors
+        view, last = self.plights.ask, self.trace.states[-1]
+        survivors = (i for i in self.trace.nodes if i != party and view(last, "is_alive", i) is True)
+        return view(crash.before, "is_leader", party) is True or any(
+            view(last, "leader_of", i) == party for i in survivors
         )
 
     def _lost_anyway(self, crash: int, arrow: Arrow) -> Intervention:

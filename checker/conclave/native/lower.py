@@ -35,6 +35,7 @@ def add_lower(module: Module, normalization: Lowering, layout: Layout) -> None:
         translator.at_hand.put(shift, (value,))
     raises = translator.one(normalization.raises)
     updates = {number: value for number, value in normalization.updates.items() if number in layout.places}
+    # If no minimum rose, the messages on the links need no rewriting.
     function.branch(function.value(f"icmp eq i64 {raises}, 0"), "forgets", "rises")
     function.start("forgets")
     mark = translator.at_hand.mark()
@@ -43,8 +44,8 @@ def add_lower(module: Module, normalization: Lowering, layout: Layout) -> None:
     function.start("rises")
     for links in normalization.links:
         for queue in links.queues:
-            code = _code(translator, queue)
-            normalized = _fold(translator, links, queue, code.empty(), partial(_pushed, translator, links, code))
+            emitter = _code(translator, queue)
+            normalized = _fold(translator, links, queue, emitter.empty(), partial(_pushed, translator, links, emitter))
             placeholder = updates[queue.data[0]] = Terms().fifo_cell(*queue.data)
             translator.at_hand.put(placeholder, tuple(normalized))
     _finish(translator, updates, raises)
@@ -80,13 +81,11 @@ def _fold(
     ends_at_zero: exit early once all accumulators are 0.
     """
     function, cache, emitter = translator.function, translator.at_hand, _code(translator, queue)
-    entry_values = (*initial, *translator.of(queue))
+    inputs = (*initial, *translator.of(queue))
     preheader, header, body, end = function.block, *(function.new_block(stem) for stem in ("head", "turn", "end"))
     function.jump(header)
     function.start(header)
-    phis = [
-        function.value(f"phi i64 [ {v}, %{preheader} ], [ %{body}.{k}, %{body} ]") for k, v in enumerate(entry_values)
-    ]
+    phis = [function.value(f"phi i64 [ {v}, %{preheader} ], [ %{body}.{k}, %{body} ]") for k, v in enumerate(inputs)]
     accumulators, rest = phis[: len(initial)], tuple(phis[len(initial) :])
     continues = emitter.is_as_long(rest, 1)
     if ends_at_zero:
@@ -97,6 +96,7 @@ def _fold(
     mark = cache.mark()
     cache.put(links.message, (emitter.item(rest, 0),))
     for k, value in enumerate((*emit_body(accumulators), *emitter.pop(rest, filled=True))):
+        # An identity operation, to define the value that the phi already names.
         function.do(f"%{body}.{k} = add i64 {value}, 0")
     cache.take_back(mark)
     function.jump(header)
