@@ -55,7 +55,7 @@ def test_an_invariant_that_is_too_large_or_too_small_is_not() -> None:
         assert refuted(invariant=replace(proved().proof.invariant, nodes=cut))
 
 
-def test_hard_questions_are_asked_alone_and_none_is_lost(monkeypatch) -> None:
+def test_hard_obligations_get_their_own_solver_and_none_is_lost(monkeypatch) -> None:
     ranks = proved().proof.arguments["recovery"][0].ranks
     script, first_wrong = Script(proved().subject, proved().proof), with_ranks(ranks[:-1])
     solver_for, solvers = questions._solver_for, []

@@ -127,14 +127,14 @@ def test_a_suite_expects_its_verdicts(tmp_path, capsys) -> None:
     assert main(["check", str(file)]) == 2
 
 
-def test_a_glance_for_full_links_ends_within_a_step(monkeypatch) -> None:
+def test_a_probe_for_full_links_stops_during_a_step(monkeypatch) -> None:
     monkeypatch.setattr(prover, "GLANCE_SECONDS", 0)
     run = run_of(piling({"capacity": 11}, "self.sent > 11")())
     assert run.verdict("few").outcome is Outcome.HOLDS
     assert run.verdict("no model error").reason == prover.FULL_LINK
 
 
-def test_the_time_ends_within_an_operation_of_the_library(monkeypatch) -> None:
+def test_the_time_limit_interrupts_a_bdd_operation(monkeypatch) -> None:
     deadline, is_over = Deadline(100), threading.Event()
 
     def endless(self, states):

@@ -64,14 +64,14 @@ def test_lemmas_are_written_as_they_are_read(of: type[Model]) -> None:
     assert prover.check(text, uniqueness, Limits()).accepted
 
 
-def test_what_formulas_do_not_know_is_in_no_certificate() -> None:
+def test_havoc_values_are_in_no_certificate() -> None:
     rules = rules_of(Chosen())
     lemma = Lemma([], z3.Int("any!1") > 3)
     with pytest.raises(NotSmtLib, match="a number that formulas do not know exactly"):
         certificate(rules, {goal_of(rules.vocabulary, uniqueness): {}, lemma: {}}, Origin("model", (), "uniqueness"))
 
 
-def test_cvc5_has_a_word(proof: Path) -> None:
+def test_cvc5_cross_checks_the_certificate(proof: Path) -> None:
     pytest.importorskip("cvc5")
     assert check_certificate(proof)[1].reason.endswith("proved by Z3 and cvc5")
 

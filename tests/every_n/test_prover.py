@@ -74,12 +74,12 @@ def test_bully_has_one_leader_while_nodes_stay_down(crashes: int) -> None:
         (small.OneVote, {"enough": 3}),
     ],
 )
-def test_what_is_wrong_for_some_n_is_not_proved(of: type[Model], parameters: dict[str, Any]) -> None:
+def test_a_property_that_fails_for_some_n_is_not_proved(of: type[Model], parameters: dict[str, Any]) -> None:
     assert not proved(of(**parameters))
 
 
 @pytest.mark.parametrize("of", false_claims.ALL)
-def test_false_claims_are_not_proved(of: type[Model]) -> None:
+def test_false_properties_are_not_proved(of: type[Model]) -> None:
     with suppress(ModelMistake):  # some cannot be translated
         assert isinstance(Prover(of()).prove(of.right), Gap)
 
@@ -92,7 +92,7 @@ def test_false_claims_are_not_proved(of: type[Model]) -> None:
         large(Zookeeper, {"disk": False, "crashes": 2, "restarts": 2}),
     ],
 )
-def test_what_does_not_hold_under_all_faults_is_not_proved(of: type[Model], parameters: dict[str, Any]) -> None:
+def test_a_property_that_some_fault_violates_is_not_proved(of: type[Model], parameters: dict[str, Any]) -> None:
     assert not proved(of(**parameters))
 
 
@@ -207,7 +207,7 @@ class Untold(Raft):
 
 
 @pytest.mark.full
-def test_what_nodes_held_in_earlier_terms_is_guessed() -> None:
+def test_lemmas_over_history_variables_are_inferred() -> None:
     assert proved(Untold())
 
 
@@ -217,7 +217,7 @@ def test_leaders_of_raft_have_all_that_is_committed() -> None:
     assert isinstance(proof, dict)
 
 
-def test_a_proof_rests_on_lemmas_that_the_model_states() -> None:
+def test_a_proof_uses_the_stated_lemmas() -> None:
     prover = Prover(small.Promoted())
     proof = prover.prove(uniqueness)
     assert isinstance(proof, dict)
@@ -230,7 +230,7 @@ def test_a_lemma_that_is_false_proves_nothing() -> None:
     assert (found.step, found.lemma.said) == ("succeed", "Only the first node ever had a rank.")
 
 
-def test_what_one_property_rests_on_may_be_refused_for_the_next() -> None:
+def test_a_lemma_of_one_property_may_be_rejected_for_the_next() -> None:
     prover = Prover(small.OneVote())
     prover.prove(uniqueness)
     guesses = prover._as_declared
@@ -248,7 +248,7 @@ def test_variables_may_be_called_like_functions_of_solvers() -> None:
     assert "ToReal" not in str(read)  # Z3 knows the logarithm of real numbers
 
 
-def test_no_lemmas_are_guessed_for_what_has_to_exist() -> None:
+def test_no_lemmas_are_inferred_for_existential_properties() -> None:
     with pytest.raises(ModelMistake, match="somebody_met_several demands that something exists"):
         Prover(small.Guests()).prove(small.Guests.somebody_met_several)
 
@@ -263,12 +263,12 @@ def test_a_loop_that_gives_a_name_a_value_of_another_type_is_refused() -> None:
         proved(small.LosesType())
 
 
-def test_a_round_of_a_loop_that_reads_what_another_one_wrote_is_refused() -> None:
+def test_dependent_loop_iterations_are_refused() -> None:
     with pytest.raises(ModelMistake, match=r"small_models.py:\d+:9: a loop in which a round reads or overwrites"):
         proved(small.Chain())
 
 
-def test_what_the_last_round_of_a_loop_writes_remains() -> None:
+def test_the_write_of_the_last_iteration_remains() -> None:
     rules = rules_of(small.LastOneWins())
     SampledValidation(small.LastOneWins(), rules).check_rules()
     assert isinstance(Prover(small.LastOneWins()).prove(small.LastOneWins.is_first), Gap)

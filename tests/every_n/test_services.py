@@ -99,7 +99,9 @@ def test_it_holds_for_every_n(of: type[Model], parameters: dict[str, Any], claim
         large(NoFencing, {"crashes": 1, "restarts": 1}, uniqueness),
     ],
 )
-def test_what_is_wrong_is_not_proved(of: type[Model], parameters: dict[str, Any], claim: Callable[[Any], bool]) -> None:
+def test_false_properties_are_not_proved(
+    of: type[Model], parameters: dict[str, Any], claim: Callable[[Any], bool]
+) -> None:
     assert isinstance(Prover(of(**parameters)).prove(claim), Gap)
 
 

@@ -1,1 +1,5 @@
-"""Proofs with binary decision diagrams: reachable states and ranking functions, which Z3 confirms."""
+"""Symbolic model checking with binary decision diagrams (BDDs).
+
+The reachable states give an inductive invariant, and a fair-cycle search gives a lexicographic ranking function. Z3
+then checks both without BDDs. Start reading at ``prover.py``, then ``encoding.py`` and ``reachable.py``.
+"""

@@ -1,4 +1,4 @@
-"""One way to prove properties: an encoding of a system, the search for its states, and what follows from them."""
+"""One proof attempt: an encoding of the system, its reachable states, and the arguments derived from them."""
 
 from __future__ import annotations
 
@@ -16,50 +16,48 @@ from conclave.compiler.expr import Expr
 
 
 class NotProved(Exception):
-    """An attempt does not prove a property; the message says what is in the way."""
+    """The attempt cannot prove a property. The message gives the obstacle."""
 
 
 class Attempt:
-    """nodes: the most that its diagrams may have. tell: is called whenever some work is done."""
+    """A proof attempt with at most ``max_nodes`` BDD nodes. It calls ``on_progress`` regularly."""
 
-    def __init__(self, encoding: Encoding, is_lossy: bool, nodes: int, tell: Callable[[], None]) -> None:
-        self.encoding, self.is_lossy, self._tell = encoding, is_lossy, tell
-        self.search = Reachable(encoding, is_lossy, nodes)
+    def __init__(self, encoding: Encoding, is_lossy: bool, max_nodes: int, on_progress: Callable[[], None]) -> None:
+        self.encoding, self.is_lossy, self._tell = encoding, is_lossy, on_progress
+        self.search = Reachable(encoding, is_lossy, max_nodes)
         self._general: dict[frozenset[Step], tuple[Rank, ...] | None] = {}
 
     def has_state(self, parts: Sequence[Expr], among: Bdd | None = None) -> bool:
-        """Whether conditions are true together in a state that was found."""
+        """Return whether some state found so far (or in ``among``) satisfies all conditions in ``parts``."""
         return self.search.diagrams.where(self.search.states if among is None else among, parts).satisfiable()
 
     def goes_wrong(self) -> bool:
-        """Whether a step is a model error in a state that was found."""
         return any(self.has_state([step.fault, step.there]) for step in self.encoding.steps)
 
     def meets_horizon(self) -> bool:
-        """Whether a step leads from a state that was found beyond a bound of the model."""
+        """Return whether a step from a state found so far exceeds a bound of the model."""
         return any(self.has_state([step.guard, step.there]) for step in self.encoding.horizon)
 
-    def obstacle(self, claim: Claim) -> str:
-        """What in the states found so far rules out a proof; empty if nothing does."""
+    def obstacle(self, prop: Claim) -> str:
+        """Describe why the states found so far rule out a proof. The text is empty if they do not."""
         encoding = self.encoding
-        if self.has_state(claim.bad_states(encoding)):
+        if self.has_state(prop.bad_states(encoding)):
             return "a state may violate it"
-        if claim.runs and self.meets_horizon():
+        if prop.runs and self.meets_horizon():
             return "runs may reach the horizon"
-        for shape in claim.runs:
-            # Of lossy links, a run from the start is not told apart from others: there are better attempts for that.
-            is_told = not shape.from_start or not (shape.trigger or shape.within) or self.is_lossy
+        for shape in prop.runs:
+            # Without losses, a region around the initial states may still exclude this end, so it is no obstacle yet.
+            is_conclusive = not shape.from_start or not (shape.trigger or shape.within) or self.is_lossy
             trigger = () if shape.from_start else map(encoding.condition, shape.trigger)
-            if is_told and self.has_state([*trigger, *shape.end(encoding)]):
+            if is_conclusive and self.has_state([*trigger, *shape.end(encoding)]):
                 return "a run may end without it"
         return ""
 
-    def arguments(self, claim: Claim) -> list[Argument]:
-        """Why there are no bad runs, once all states are found. Raises ``NotProved``."""
-        return [self._argument(shape) for shape in claim.runs]
+    def arguments(self, prop: Claim) -> list[Argument]:
+        """Prove that no bad run exists. The search must be complete. Raises ``NotProved``."""
+        return [self._argument(shape) for shape in prop.runs]
 
     def proof(self, arguments: dict[str, list[Argument]]) -> Proof:
-        """The proof of the properties that have these arguments."""
         cells = self.encoding.system.cells
         alphabets = {cells[link].name: messages for link, messages in self.encoding.alphabets.items()}
         return Proof(alphabets, self.search.diagrams.exported(self.search.states), arguments)
@@ -84,22 +82,22 @@ class Attempt:
         return Argument(exported, tuple(ranking.ranks), is_general=False)
 
     def _all_runs_end(self, steps: list[Step]) -> tuple[Rank, ...] | None:
-        """Ranks by which no run of some steps is infinite, which serve all properties; None if none are found."""
+        """Return ranks showing that all runs of ``steps`` are finite, or None. They are shared by all properties."""
         key = frozenset(steps)
-        for others, ranks in self._general.items():
-            if key <= others and (ranks is not None or key == others):
+        for cached_steps, ranks in self._general.items():
+            if key <= cached_steps and (ranks is not None or key == cached_steps):
                 return ranks
         ranking = Ranking(self.search, self.search.states, steps, self._tell)
         self._general[key] = tuple(ranking.ranks) if ranking.by_closures({}) else None
         return self._general[key]
 
     def _region(self, shape: BadRuns) -> Bdd | None:
-        """The states of bad runs from their trigger on; None if those are all states."""
+        """Compute the states of bad runs from their trigger on, as a fixpoint. None stands for all reachable states."""
         search, diagrams, encoding = self.search, self.search.diagrams, self.encoding
         start = search.initial() if shape.from_start else search.states
         states = diagrams.where(start, map(encoding.condition, shape.trigger)).exists(diagrams.inputs())
-        within = [encoding.condition(one) for one in shape.within]
-        if shape.from_start and not shape.trigger and not within:
+        constraints = [encoding.condition(expr) for expr in shape.within]
+        if shape.from_start and not shape.trigger and not constraints:
             return None
         before, steps = None, shape.steps(encoding)
         while states != before:
@@ -107,5 +105,5 @@ class Attempt:
             for step in steps:
                 diagrams.tidy()
                 self._tell()
-                states |= search.relation(step).image(diagrams.where(states, within).exists(diagrams.inputs()))
+                states |= search.relation(step).image(diagrams.where(states, constraints).exists(diagrams.inputs()))
         return states

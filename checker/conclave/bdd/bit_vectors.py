@@ -1,4 +1,4 @@
-"""Numbers as vectors of decision diagrams, and the operators of expressions on them."""
+"""Bit-blasting: integers as vectors of BDDs, and the operators of expressions on them."""
 
 from __future__ import annotations
 
@@ -24,20 +24,19 @@ _BY_CASES: dict[Op, Callable[[int, int], int]] = {
 
 @dataclass(frozen=True)
 class Number:
-    """``low`` plus an unsigned number, whose lowest bit comes first."""
+    """The integer ``low`` plus an unsigned offset, least significant bit first."""
 
     bits: tuple[Bdd, ...]
     low: int
 
 
 class Arithmetic:
-    """Applies operators to truth values, which are diagrams, and to numbers."""
+    """Applies operators to Booleans (single BDDs) and to bit vectors."""
 
     def __init__(self, true: Bdd) -> None:
         self._true, self._false = true, ~true
 
     def apply(self, expr: Expr, args: list[Any]) -> Bdd | Number:
-        """The value of an expression whose arguments have these values."""
         if expr.kind is Kind.BOOL:
             return self._truth(expr, args)
         return Number(tuple(self._bits(expr, args, (expr.high - expr.low).bit_length())), expr.low)
@@ -61,10 +60,10 @@ class Arithmetic:
             case Op.EQ:
                 return reduce(and_, map(Bdd.equiv, *self._aligned(*args)), self._true)
             case Op.LT | Op.LE:
-                found = self._true if expr.op is Op.LE else self._false
+                is_less = self._true if expr.op is Op.LE else self._false
                 for x, y in zip(*self._aligned(*args), strict=True):
-                    found = (x ^ y).ite(y, found)
-                return found
+                    is_less = (x ^ y).ite(y, is_less)
+                return is_less
         raise Unsupported(f"the operator {expr.op.value}")
 
     def _bits(self, expr: Expr, args: list[Any], width: int) -> Sequence[Bdd]:
@@ -107,50 +106,50 @@ class Arithmetic:
         raise Unsupported(f"the operator {op.value}")
 
     def rebased(self, number: Number, low: int, width: int) -> Sequence[Bdd]:
-        """The bits of a number less ``low``, modulo 2 to the ``width``."""
+        """Return the bits of ``number - low``, modulo ``2 ** width``."""
         if not number.bits:
             return self._constant(number.low - low, width)
         bits = [*number.bits[:width], *[self._false] * (width - len(number.bits))]
         return bits if number.low == low else self._sum(bits, self._constant(number.low - low, width), self._false)
 
-    def cases(self, number: Number, within: Bdd | None = None) -> Iterator[tuple[int, Bdd]]:
-        """Each value that a number has somewhere, and where."""
-        waiting = [(number.low, 0, self._true if within is None else within)]
-        while waiting:
+    def cases(self, number: Number, care_set: Bdd | None = None) -> Iterator[tuple[int, Bdd]]:
+        """Yield each value that ``number`` takes in ``care_set``, with the condition under which it does."""
+        stack = [(number.low, 0, self._true if care_set is None else care_set)]
+        while stack:
             keep_going()
-            value, k, where = waiting.pop()
-            if not where.satisfiable():
+            value, k, cond = stack.pop()
+            if not cond.satisfiable():
                 continue
             if k == len(number.bits):
-                yield value, where
+                yield value, cond
             else:
-                waiting += [(value + (1 << k), k + 1, where & number.bits[k]), (value, k + 1, where & ~number.bits[k])]
+                stack += [(value + (1 << k), k + 1, cond & number.bits[k]), (value, k + 1, cond & ~number.bits[k])]
 
     def _constant(self, value: int, width: int) -> list[Bdd]:
         return [self._true if value >> k & 1 else self._false for k in range(width)]
 
     def _aligned(self, a: Number, b: Number) -> tuple[Sequence[Bdd], Sequence[Bdd]]:
         low = min(a.low, b.low)
-        width = max(one.low + (1 << len(one.bits)) - 1 - low for one in (a, b)).bit_length()
+        width = max(operand.low + (1 << len(operand.bits)) - 1 - low for operand in (a, b)).bit_length()
         return self.rebased(a, low, width), self.rebased(b, low, width)
 
     def _sum(self, a: Sequence[Bdd], b: Sequence[Bdd], carry: Bdd) -> list[Bdd]:
-        found = []
+        bits = []
         for x, y in zip(a, b, strict=True):
-            found.append(x ^ y ^ carry)
+            bits.append(x ^ y ^ carry)
             carry = (x ^ y).ite(carry, x)
-        return found
+        return bits
 
     def _pick(self, index: Number, items: list[Sequence[Bdd]]) -> Sequence[Bdd]:
-        found = items[0]
-        for k, where in self.cases(index):
+        bits = items[0]
+        for k, condition in self.cases(index):
             if 0 < k < len(items):
-                found = [where.ite(x, y) for x, y in zip(items[k], found, strict=True)]
-        return found
+                bits = [condition.ite(x, y) for x, y in zip(items[k], bits, strict=True)]
+        return bits
 
     def _of_cases(self, cases: Iterator[tuple[int, Bdd]], low: int, width: int) -> list[Bdd]:
-        found = self._constant(0, width)
-        for value, where in cases:
+        bits = self._constant(0, width)
+        for value, condition in cases:
             keep_going()
-            found = [bit | where if value - low >> k & 1 else bit for k, bit in enumerate(found)]
-        return found
+            bits = [bit | condition if value - low >> k & 1 else bit for k, bit in enumerate(bits)]
+        return bits

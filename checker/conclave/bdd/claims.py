@@ -1,7 +1,7 @@
-"""Properties as what must not be there: bad states, and bad runs of a few shapes.
+"""Properties in negated form: bad states, and bad runs that match a few temporal patterns.
 
-Whatever a formula says beyond these shapes is left out of its negation. That makes more runs bad, so that a proof
-stands, but may not be found.
+Any part of the negation that does not fit a pattern is dropped. This makes more runs bad, so proofs remain sound but
+may not be found.
 """
 
 from __future__ import annotations
@@ -23,10 +23,12 @@ from conclave.liveness.step_names import is_named, step_names
 
 @dataclass(frozen=True)
 class BadRuns:
-    """Fair runs that come to a state with ``trigger`` (``from_start``: that begin in one), and stay ``within``.
+    """The fair runs that reach a ``trigger`` state, and satisfy ``within`` from then on.
 
-    From some time on ``lasting`` holds, and no step is taken that has a name in ``ceasing``. Each of ``recurring``
-    holds again and again. owed_only: from the trigger on, they take only steps that are owed.
+    ``from_start``: the trigger state is the initial state.
+    ``lasting``, ``recurring``: conditions that hold eventually always, and infinitely often.
+    ``ceasing``: the names of the steps that are taken only finitely often.
+    ``fair_only``: only fair steps are taken after the trigger.
     """
 
     from_start: bool = True
@@ -38,11 +40,10 @@ class BadRuns:
     owed_only: bool = False
 
     def steps(self, encoding: Encoding) -> list[Step]:
-        """The steps that they may take from the trigger on."""
         return [step for step in encoding.steps if step.is_owed or not self.owed_only]
 
     def last_steps(self, encoding: Encoding) -> list[Step]:
-        """The steps that they may take for ever."""
+        """Return the steps that such a run may take infinitely often."""
         model = encoding.system.model
         return [
             step
@@ -51,14 +52,14 @@ class BadRuns:
         ]
 
     def end(self, encoding: Encoding) -> list[Expr]:
-        """What is true of a state in which such a run stays for ever."""
+        """Return the conditions on a state in which such a run may end."""
         parts = map(encoding.condition, (*self.within, *self.lasting, *self.recurring))
         return [*parts, *encoding.idle(lambda step: step.is_owed)]
 
 
 @dataclass(frozen=True)
 class Claim:
-    """A property. ``bad`` is true in no state of its ``scope``, and there are no bad ``runs``."""
+    """A property that holds if no state in ``scope`` is ``bad`` and none of the ``runs`` exists."""
 
     name: str
     bad: Expr
@@ -66,35 +67,32 @@ class Claim:
     runs: tuple[BadRuns, ...] = ()
 
     def asked(self, encoding: Encoding) -> list[Expr]:
-        """What is true of a state in its scope."""
         return encoding.idle(lambda step: not is_asked_beside(step.rule, self.scope))
 
     def bad_states(self, encoding: Encoding) -> list[Expr]:
-        """What is true of a bad state."""
         return [encoding.condition(self.bad), *self.asked(encoding)]
 
 
 def about_states(predicate: Predicate, scope: Scope) -> Claim:
-    """A property of states."""
     terms = Terms()
     return Claim(predicate.name, terms.or_(terms.not_(predicate.value), predicate.fault), scope)
 
 
-def about_runs(system: TransitionSystem, name: str, claim: Formula) -> Claim:
-    """A temporal property, whose predicates are resolved. Its bad states are those in which one of them goes wrong."""
+def about_runs(system: TransitionSystem, name: str, formula: Formula) -> Claim:
+    """Negate a resolved temporal formula. Its bad states are those in which a predicate raises a model error."""
     formulas = StateFormulas(system)
-    if is_branching(claim):
-        runs = [_dead_ends(claim, formulas)]
-    elif (patterns := patterns_of(normal(claim, positive=False))) is None:
+    if is_branching(formula):
+        runs = [_dead_ends(formula, formulas)]
+    elif (patterns := patterns_of(normal(formula, positive=False))) is None:
         raise Unsupported(f"the formula has more than {MOST_CASES} cases")
     else:
         runs = [_bad_runs(pattern, formulas) for pattern in patterns]
     return Claim(name, formulas.fault, runs=tuple(runs))
 
 
-def _dead_ends(claim: Formula, formulas: StateFormulas) -> BadRuns:
-    """Of ``AG(p -> EF q)``: it holds if the steps that are owed lead from p to q on all fair runs."""
-    match claim:
+def _dead_ends(formula: Formula, formulas: StateFormulas) -> BadRuns:
+    """Negate ``AG(p -> EF q)``, which holds if fair steps alone lead from p to q on all fair runs."""
+    match formula:
         case Branching("A", "G", (inner,)):
             premise, then = (inner.left, inner.right) if isinstance(inner, Implies) else (ANY_STATE, inner)
             match then:

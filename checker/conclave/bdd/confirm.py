@@ -1,4 +1,4 @@
-"""A proof confirmed by Z3, on an encoding that is made anew; and the same as a certificate that any solver reads."""
+"""Confirms a proof with Z3 on a freshly built encoding, and writes and checks its SMT-LIB certificate."""
 
 from __future__ import annotations
 
@@ -24,49 +24,48 @@ _PROOF = "; proof: "
 
 
 class Script:
-    """All obligations of a proof. Raises ``LookupError`` if the proof names what the subject lacks."""
+    """All obligations of a proof. Raises ``LookupError`` if the proof names something that the model lacks."""
 
     def __init__(self, subject: Subject, proof: Proof) -> None:
         self._subject, self._proof = subject, proof
         self.encoding = encoding = Encoding(subject.system, subject.has_sets)
         cells = {subject.system.cells[link].name: link for link in encoding.alphabets}
         encoding.admit([(cells[name], m) for name, messages in proof.alphabets.items() for m in messages])
-        claims = [subject.claims[name] for name in proof.arguments]
+        props = [subject.claims[name] for name in proof.arguments]
         with session():
-            own = Obligations(encoding, proof, claims, subject.room is not None)
+            obligations = Obligations(encoding, proof, props, subject.room is not None)
             simulation = Simulation(encoding)
-            self.preamble = [*own.preamble(), *simulation.preamble()]
+            self.preamble = [*obligations.preamble(), *simulation.preamble()]
         subject.demand_any_capacity(encoding)
-        self.questions = [*simulation.questions, *own.questions]
+        self.questions = [*simulation.questions, *obligations.questions]
 
     def confirmed(self, limits: Limits, threads: int | None = None) -> Confirmation:
-        """What random runs and Z3 say. threads: by default, one for each core."""
+        """Test the invariant on random runs, then check all obligations with Z3, by default on all cores."""
         step = leaves_invariant(self.encoding, self._proof.invariant)
         if step:
             return Confirmation(0, len(self.questions), f"a random run, at {step}")
         return ask(self.preamble, self.questions, limits, threads or usable_cores())
 
     def certificate(self, origin: Origin) -> str:
-        """The script as text. The proof stands in it a second time, as data from which it can be made anew."""
-        about = {"room": self._subject.room, "sizes": dict(enlarged(self._subject.system.model))}
-        data = json.dumps({**about, **_plain(self._proof)}, separators=(",", ":"))
+        """Return the script as text. It also embeds the proof as JSON, from which it can be regenerated."""
+        config = {"room": self._subject.room, "sizes": dict(enlarged(self._subject.system.model))}
+        data = json.dumps({**config, **_plain(self._proof)}, separators=(",", ":"))
         return self.smtlib.text([*header(TITLE, origin), _PROOF + data])
 
     @property
     def smtlib(self) -> ProofScript:
-        """The script for other solvers."""
         preamble = ["(set-logic QF_BV)", *self.preamble, "; what is to be shown: unsat throughout"]
         return ProofScript(preamble, self.questions)
 
 
-# Certificates that are read.
+# Reading certificates.
 
 
 def proof_in(text: str) -> tuple[Proof, int | None, dict[str, int]]:
-    """The proof in a certificate, the room of its counters, and the sizes that were found. Raises ``NotSmtLib``."""
+    """Return a certificate's proof, counter limit and open sizes. Raises ``NotSmtLib``."""
     try:
         data = json.loads(next(line for line in text.splitlines() if line.startswith(_PROOF)).removeprefix(_PROOF))
-        arguments = {name: [_argument(one) for one in given] for name, given in data["arguments"].items()}
+        arguments = {name: [_argument(entry) for entry in given] for name, given in data["arguments"].items()}
         alphabets = {name: [int(m) for m in messages] for name, messages in data["alphabets"].items()}
         sizes = {name: int(size) for name, size in data["sizes"].items()}
         return Proof(alphabets, _diagram(data["invariant"]), arguments), data["room"] and int(data["room"]), sizes
@@ -76,15 +75,15 @@ def proof_in(text: str) -> tuple[Proof, int | None, dict[str, int]]:
 
 @certificate_check
 def verify(text: str, subject: Subject, proof: Proof, limits: Limits) -> str:
-    """Check that the proof in a certificate proves the claims of a subject, and that its script asks nothing false."""
+    """Check that ``proof`` proves the subject's properties, and that all obligations in ``text`` hold."""
     try:
         if proof.arguments.keys() != subject.claims.keys():
             raise LookupError(", ".join(subject.claims))
         script, stored = Script(subject, proof), ProofScript.read(text)
         _demand_proved(script.confirmed(limits))
-    except (LookupError, Unsupported) as problem:
-        raise Refused(f"the proof does not fit the model: {problem}") from None
-    # Another version may compile a step to other terms, so the file need not say the same in the same words.
+    except (LookupError, Unsupported) as error:
+        raise Refused(f"the proof does not fit the model: {error}") from None
+    # Another version may compile a step to other terms, so the stored script may differ from the regenerated one.
     if stored != ProofScript.read(script.smtlib.text()):
         preamble = [command for command in stored.preamble if "set-logic" not in words(command)[:2]]
         numbered = [
@@ -95,10 +94,10 @@ def verify(text: str, subject: Subject, proof: Proof, limits: Limits) -> str:
     sets = ", for links without a capacity" if proof.alphabets else ""
     try:
         return script.smtlib.check_with_cvc5(limits) + sets
-    except Undecided as problem:  # cvc5 takes several times as long on diagrams, and a limit may suit Z3 alone
+    except Undecided as error:  # cvc5 takes several times as long on diagrams, and a limit may suit Z3 alone
         if limits.is_interrupted:
             raise
-        return f"{len(script.questions)} obligations proved by Z3{sets}; {problem}"
+        return f"{len(script.questions)} obligations proved by Z3{sets}; {error}"
 
 
 def _demand_proved(confirmation: Confirmation) -> None:
@@ -122,7 +121,7 @@ def _plain(value: Any) -> Any:
 
 def _diagram(data: Any) -> Diagram:
     root, nodes = int(data[0]), tuple((str(name), int(k), int(a), int(b)) for name, k, a, b in data[1])
-    is_ordered = all(0 <= child < at for at, node in enumerate(nodes, start=2) for child in node[2:])
+    is_ordered = all(0 <= child < index for index, node in enumerate(nodes, start=2) for child in node[2:])
     if not is_ordered or not 0 <= root < len(nodes) + 2:
         raise ValueError(root)
     return Diagram(nodes, root)
@@ -130,7 +129,7 @@ def _diagram(data: Any) -> Diagram:
 
 def _argument(data: Any) -> Argument:
     ranks = (
-        Rank(Kind(one["kind"]), _diagram(one["where"]), one["states"] and _diagram(one["states"]), str(one["name"]))
-        for one in data["ranks"]
+        Rank(Kind(r["kind"]), _diagram(r["where"]), r["states"] and _diagram(r["states"]), str(r["name"]))
+        for r in data["ranks"]
     )
     return Argument(data["region"] and _diagram(data["region"]), tuple(ranks), bool(data["is_general"]))

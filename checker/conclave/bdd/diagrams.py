@@ -1,4 +1,4 @@
-"""Sets of states and steps of an encoding as binary decision diagrams of OxiDD."""
+"""Sets of states and transition relations as BDDs, using the OxiDD library."""
 
 from __future__ import annotations
 
@@ -22,10 +22,12 @@ AND = BooleanOperator.AND
 
 @dataclass(frozen=True)
 class Relation:
-    """A step: ``pairs`` relates the state and the inputs to the bits that the step writes, as they are afterwards.
+    """The transition relation of one step, over only the bits that it writes.
 
-    gone: the written bits and the inputs, as a conjunction; before, after: the written bits, now and afterwards.
-    same: that these are equal.
+    ``pairs``: relates the state and the inputs to the next values of the written bits.
+    ``quantified``: the cube of the written bits and the inputs.
+    ``before``, ``after``: the cubes of the current and the next copies of the written bits.
+    ``same``: equates the two copies, and serves to rename one to the other.
     """
 
     pairs: Bdd
@@ -36,41 +38,40 @@ class Relation:
     written: frozenset[int]
 
     def image(self, states: Bdd) -> Bdd:
-        """Where the step leads."""
         return states.apply_exists(AND, self.pairs, self.gone).apply_exists(AND, self.same, self.after)
 
     def leads_into(self, states: Bdd) -> Bdd:
-        """The states and inputs from which the step leads into a set."""
+        """Return the states and inputs from which the step leads into ``states``."""
         return states.apply_exists(AND, self.same, self.before).apply_exists(AND, self.pairs, self.after)
 
 
 class Diagrams:
-    """A manager, in which each bit of a variable has two numbers: an even one, and the next for its value afterwards.
+    """A BDD manager in which each bit has an even index, and its next-state copy the following one.
 
-    nodes: the most that it may hold; beyond them, operations raise ``MemoryError``.
+    Operations raise ``MemoryError`` beyond ``max_nodes`` nodes.
     """
 
-    def __init__(self, variables: Variables, order: Order, nodes: int) -> None:
-        self.manager = BCDDManager(nodes, min(nodes, 1 << 20), 1)
+    def __init__(self, variables: Variables, order: Order, max_nodes: int) -> None:
+        self.manager = BCDDManager(max_nodes, min(max_nodes, 1 << 20), 1)
         self.true, self.false = self.manager.true(), self.manager.false()
         self.arithmetic = Arithmetic(self.true)
         self.variables, self.order = variables, order
         self.bits: dict[Variable, range] = {}
         self._known: dict[Expr, Any] = {}
         self._relations: dict[object, Relation] = {}
-        self._collect_at = self._spare = min(nodes // 4, 1 << 21)
+        self._collect_at = self._spare = min(max_nodes // 4, 1 << 21)
 
     def declare(self, variables: Iterable[Variable]) -> None:
-        """Give variables their places in the order."""
-        new = [one for one in variables if one not in self.bits]
-        for one in new:
-            self.bits[one] = self.manager.add_vars(2 * one.width)[::2]
+        """Allocate bits for new variables, and update the variable order."""
+        new = [var for var in variables if var not in self.bits]
+        for var in new:
+            self.bits[var] = self.manager.add_vars(2 * var.width)[::2]
         if new:
-            ordered = sorted(self.bits, key=lambda one: place_of(self.order, one))
-            self.manager.set_var_order([k for one in ordered for bit in self.bits[one][::-1] for k in (bit, bit + 1)])
+            ordered = sorted(self.bits, key=lambda var: place_of(self.order, var))
+            self.manager.set_var_order([k for var in ordered for bit in self.bits[var][::-1] for k in (bit, bit + 1)])
 
     def tidy(self) -> None:
-        """Heed the deadline, and free unused nodes if there may be many."""
+        """Check the deadline, and free unused nodes if there may be many."""
         keep_going()
         if self.manager.approx_num_inner_nodes() > self._collect_at:
             self.manager.gc()
@@ -79,17 +80,15 @@ class Diagrams:
     # Expressions.
 
     def truth(self, expr: Expr) -> Bdd:
-        """Where a condition holds."""
-        found: Bdd = self._value(expr)
-        return found
+        value: Bdd = self._value(expr)
+        return value
 
     def number(self, expr: Expr) -> Number:
-        """The value of a number."""
-        found: Number = self._value(expr)
-        return found
+        value: Number = self._value(expr)
+        return value
 
     def where(self, states: Bdd, parts: Iterable[Expr]) -> Bdd:
-        """Those of some states in which all conditions hold; their conjunction alone may be far larger."""
+        """Intersect ``states`` with each condition in turn, since their conjunction alone may be far larger."""
         for expr in parts:
             for part in expr.args if expr.op is Op.AND else (expr,):
                 if states.satisfiable():
@@ -97,22 +96,22 @@ class Diagrams:
         return states
 
     def _value(self, root: Expr) -> Any:
-        known = self._known
-        for expr in descend([root], known):
+        cache = self._known
+        for expr in descend([root], cache):
             if expr.op is Op.CELL:
                 variable = self.variables[expr.data]
                 self.declare([variable])
                 bits = tuple(map(self.manager.var, self.bits[variable]))
-                known[expr] = bits[0] if expr.kind is Kind.BOOL else Number(bits, expr.low)
+                cache[expr] = bits[0] if expr.kind is Kind.BOOL else Number(bits, expr.low)
             else:
                 self.tidy()
-                known[expr] = self.arithmetic.apply(expr, [known[arg] for arg in expr.args])
-        return known[root]
+                cache[expr] = self.arithmetic.apply(expr, [cache[arg] for arg in expr.args])
+        return cache[root]
 
     # Steps.
 
     def relation(self, guard: Expr, updates: Mapping[Variable, Expr], is_lossy: bool = False) -> Relation:
-        """A step. is_lossy: a message that it sends, or leaves on the link that it takes it from, may be gone."""
+        """Return the relation of a step. If ``is_lossy``, a message that it sends or leaves on a link may be lost."""
         key = (guard, is_lossy, *updates.items())
         if key not in self._relations:
             self._relations[key] = self._relation(guard, updates, is_lossy)
@@ -122,18 +121,18 @@ class Diagrams:
         var, read = self.manager.var, self.variables.read_by([guard, *updates.values()])
         self.declare([*read, *updates])
         taken, same, written = self.truth(guard), self.true, []
-        # Each cell by itself first: the relation of all cells is far too large to be rebuilt for each bit.
-        by_cell = dict.fromkeys((one.cell for one in updates), taken)
-        for one in sorted(updates, key=lambda one: place_of(self.order, one), reverse=True):
-            new = self._value(updates[one])
+        # Build one part per cell first: the whole relation is far too large to rebuild for each bit.
+        by_cell = dict.fromkeys((var.cell for var in updates), taken)
+        for target in sorted(updates, key=lambda target: place_of(self.order, target), reverse=True):
+            new = self._value(updates[target])
             values: Sequence[Bdd] = (
-                [new] if isinstance(new, Bdd) else self.arithmetic.rebased(new, one.expr.low, one.width)
+                [new] if isinstance(new, Bdd) else self.arithmetic.rebased(new, target.expr.low, target.width)
             )
-            for bit, value in zip(self.bits[one], values, strict=True):
+            for bit, value in zip(self.bits[target], values, strict=True):
                 self.tidy()
                 if (taken & (var(bit) ^ value)).satisfiable():
-                    may_be_lost = is_lossy and one.role is Role.HAS
-                    by_cell[one.cell] &= var(bit + 1).imp(value) if may_be_lost else var(bit + 1).equiv(value)
+                    may_be_lost = is_lossy and target.role is Role.HAS
+                    by_cell[target.cell] &= var(bit + 1).imp(value) if may_be_lost else var(bit + 1).equiv(value)
                     same &= var(bit).equiv(var(bit + 1))
                     written.append(bit)
         pairs = taken
@@ -144,42 +143,41 @@ class Diagrams:
         return Relation(pairs, before & self.inputs(read), before, after, same, frozenset(written))
 
     def cube(self, bits: Iterable[int]) -> Bdd:
-        """Bits as OxiDD takes them for quantification."""
-        found = self.true
+        """Return the conjunction of ``bits``, which OxiDD needs for quantification."""
+        cube = self.true
         for bit in sorted(bits, key=self.manager.var_to_level, reverse=True):
-            found &= self.manager.var(bit)
-        return found
+            cube &= self.manager.var(bit)
+        return cube
 
     def inputs(self, among: Iterable[Variable] | None = None) -> Bdd:
-        """The bits of all inputs, or of those among some variables."""
+        """Return the cube of all input bits, or of those in ``among``."""
         return self.cube(
-            bit for one in (self.bits if among is None else among) if one.is_input for bit in self.bits[one]
+            bit for var in (self.bits if among is None else among) if var.is_input for bit in self.bits[var]
         )
 
-    # Diagrams apart from their manager.
+    # Conversion to and from plain data.
 
     def exported(self, states: Bdd) -> Diagram:
-        """A set of states as plain data."""
-        names = {bit: (one.name, k) for one, bits in self.bits.items() for k, bit in enumerate(bits)}
-        numbers, nodes, waiting = {self.false: 0, self.true: 1}, [], [states]
-        while waiting:
-            node = waiting.pop()
+        names = {bit: (var.name, k) for var, bits in self.bits.items() for k, bit in enumerate(bits)}
+        numbers, nodes, stack = {self.false: 0, self.true: 1}, [], [states]
+        while stack:
+            node = stack.pop()
             if node in numbers:
                 continue
             children, bit = node.cofactors(), node.node_var()
             assert children is not None and bit is not None
             if missing := [child for child in children if child not in numbers]:
-                waiting += [node, *missing]
+                stack += [node, *missing]
             else:
                 nodes.append((*names[bit], numbers[children[0]], numbers[children[1]]))
                 numbers[node] = len(numbers)
         return Diagram(tuple(nodes), numbers[states])
 
     def imported(self, diagram: Diagram) -> Bdd:
-        """The set that plain data stand for, whose variables are declared."""
-        bits = {one.name: bits for one, bits in self.bits.items()}
-        made = [self.false, self.true]
+        """Rebuild a BDD from plain data. Its variables must be declared."""
+        bits = {var.name: bits for var, bits in self.bits.items()}
+        nodes = [self.false, self.true]
         for name, k, high, low in diagram.nodes:
             keep_going()
-            made.append(self.manager.var(bits[name][k]).ite(made[high], made[low]))
-        return made[diagram.root]
+            nodes.append(self.manager.var(bits[name][k]).ite(nodes[high], nodes[low]))
+        return nodes[diagram.root]

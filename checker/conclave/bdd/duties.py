@@ -1,4 +1,4 @@
-"""What a run does again and again if it is infinite, fair and bad."""
+"""Fairness constraints: the events that occur infinitely often on every infinite, fair, bad run."""
 
 from __future__ import annotations
 
@@ -15,17 +15,17 @@ from conclave.compiler.system import Block
 
 @dataclass(frozen=True)
 class Duty:
-    """Again and again, a run is in a state that is ``excused``, or takes a step where its condition holds."""
+    """Infinitely often, a run visits an ``excused`` state or takes one of ``steps`` under its condition."""
 
     excused: Expr
     steps: Mapping[Step, Expr]
 
 
 def duties(encoding: Encoding, shape: BadRuns) -> dict[str, Duty]:
-    """By name. Strong fairness counts as weak; random choices and links that reorder have none."""
+    """Return the constraints by name. Strong fairness counts as weak; random choices and reordering links get none."""
     terms = encoding.terms
-    found = {"some step": Duty(terms.false, dict.fromkeys(encoding.steps, terms.true))}
-    found |= {f"recurring {k}": Duty(encoding.condition(one), {}) for k, one in enumerate(shape.recurring)}
+    constraints = {"some step": Duty(terms.false, dict.fromkeys(encoding.steps, terms.true))}
+    constraints |= {f"recurring {k}": Duty(encoding.condition(expr), {}) for k, expr in enumerate(shape.recurring)}
     groups: dict[Hashable, list[Step]] = defaultdict(list)
     for step in encoding.steps:
         group, block = step.rule.group(step.block.arguments), step.block
@@ -36,32 +36,31 @@ def duties(encoding: Encoding, shape: BadRuns) -> dict[str, Duty]:
         name = steps[0].name.partition(" of message")[0]
         disabled = terms.and_(*encoding.idle(frozenset(steps).__contains__))
         link = key.queue if isinstance(key, Block) else None
-        # Fairness is owed to the message at the head, which other steps may take away.
+        # Fairness applies to the message at the head, which other steps may remove.
         moving = [] if link is None else _changing(encoding, link, Op.POP, Op.PREPEND, Op.FIFO_EMPTY)
-        found[name] = Duty(disabled, dict.fromkeys([*steps, *moving], terms.true))
+        constraints[name] = Duty(disabled, dict.fromkeys([*steps, *moving], terms.true))
         if link is not None and link in encoding.alphabets:
-            found |= _of_messages(encoding, name, link, disabled)
-    return found
+            constraints |= _of_messages(encoding, name, link, disabled)
+    return constraints
 
 
 def _of_messages(encoding: Encoding, name: str, link: int, disabled: Expr) -> dict[str, Duty]:
-    """A message that is for ever on a link that moves is taken again and again, and so is sent again and again."""
-    terms, found = encoding.terms, {}
-    upsetting = dict.fromkeys(_changing(encoding, link, Op.PREPEND, Op.FIFO_EMPTY), terms.true)
+    """A message that stays forever on a moving link is received, and therefore sent, infinitely often."""
+    terms, constraints = encoding.terms, {}
+    disrupting = dict.fromkeys(_changing(encoding, link, Op.PREPEND, Op.FIFO_EMPTY), terms.true)
     for has in encoding.variables_of(link):
         excused, message = terms.or_(terms.not_(has.expr), disabled), terms.int(has.index)
         takes = {step: terms.true for step in encoding.steps if (step.link, step.head) == (link, has.index)}
         sends = {step: contains(terms, step.sends[link], message) for step in encoding.steps if link in step.sends}
-        found[f"{name} takes {has.index}"] = Duty(excused, takes | upsetting)
-        found[f"{name} is sent {has.index}"] = Duty(excused, sends | upsetting)
-    return found
+        constraints[f"{name} takes {has.index}"] = Duty(excused, takes | disrupting)
+        constraints[f"{name} is sent {has.index}"] = Duty(excused, sends | disrupting)
+    return constraints
 
 
 def _changing(encoding: Encoding, link: int, *operators: Op) -> list[Step]:
-    """The steps that may apply one of some operators to a link."""
     return [
         step
         for step in encoding.steps
         if link in step.instance.updates
-        and any(one.op in operators or cell_of(one) not in (None, link) for one in spine(step.instance.updates[link]))
+        and any(e.op in operators or cell_of(e) not in (None, link) for e in spine(step.instance.updates[link]))
     ]

@@ -1,7 +1,7 @@
-"""A ``TransitionSystem`` over scalars alone: exactly, or with links as sets.
+"""Encodes a ``TransitionSystem`` over scalar variables: either exactly, or with links abstracted to sets.
 
-Of a link that is a set, only which messages are on it is known. Any of them may come next, and may stay. The link is
-never full. So there are all runs of the model and more: what holds of them holds of the model, but not the reverse.
+The set abstraction records only which messages are on a link. Any of them may arrive next and may remain, and the link
+is never full. This over-approximates the runs of the model, so proofs carry over but counterexamples do not.
 """
 
 from __future__ import annotations
@@ -20,18 +20,20 @@ from conclave.language.types import FifoLeaf
 from conclave.runs.horizon import HORIZONS
 
 MOST_INITIAL = 50_000
-"""Initial values of one variable: they are listed."""
+"""Maximum number of initial values of one variable, since they are enumerated."""
 MOST_MESSAGES = 1_000
-"""Different messages on a link that is a set: each is a step of its own."""
+"""Maximum number of distinct messages on an abstracted link, since each gets its own step."""
 
 
 @dataclass(frozen=True, eq=False)
 class Step:
-    """An instance of a rule; if it takes a message from a set, for one message.
+    """An instance of a rule. One that receives from an abstracted link is specialized to a single message.
 
-    instance: for a step beyond the horizon, one that changes nothing. head: the packed message. there: the message is
-    on its link, and the inputs are possible. guard, fault: as of the instance, where ``there`` holds; a full link is no
-    fault. sends: by link that is a set, what the step puts there.
+    ``instance``: for a step beyond the horizon, an instance that changes nothing.
+    ``head``: the packed message.
+    ``precondition``: the message is on its link, and the inputs are consistent.
+    ``guard``, ``error``: those of the instance, given the precondition. A full link is not an error.
+    ``sends``: the messages that the step adds to each abstracted link.
     """
 
     name: str
@@ -47,26 +49,26 @@ class Step:
 
     @property
     def link(self) -> int | None:
-        """The set that it takes a message from."""
+        """The abstracted link from which the step receives, if any."""
         return None if self.head is None else self.block.queue
 
     @property
     def is_owed(self) -> bool:
-        """Whether a run may not end where it is enabled."""
         return self.rule.is_fair
 
 
 def links_of(system: TransitionSystem) -> list[int]:
-    """The cells that may be taken for sets: links that keep the order of messages."""
+    """Return the cells that can be abstracted to sets: the FIFO links."""
     cells = (system.cells[number] for number in system.variable_cells)
     return [cell.number for cell in cells if cell.kind is Kind.FIFO and cell.variable in system.model.networks]
 
 
 class Encoding:
-    """The steps of a system over scalars.
+    """The steps of a system over scalar variables.
 
-    alphabets: by link that is a set, the messages that may be on it. A step that sends another one does not ``fit``.
-    horizon: the steps that lead beyond a bound of the model. conditions: each that was translated, and its translation.
+    ``alphabets``: the possible messages of each abstracted link. See ``fits`` for steps that send others.
+    ``horizon``: the steps that exceed a bound of the model.
+    ``conditions``: the translation of each condition so far.
     """
 
     def __init__(self, system: TransitionSystem, has_sets: bool) -> None:
@@ -77,13 +79,17 @@ class Encoding:
         self.horizon: list[Step] = []
         self.conditions: dict[Expr, Expr] = {}
         self.starts = list(self._initial_values())
-        found = [
-            (cell, m) for ways in self.starts for way in ways for cell in self.alphabets for m in way.get(cell, ())
+        messages = [
+            (cell, m)
+            for options in self.starts
+            for opt in options
+            for cell in self.alphabets
+            for m in opt.get(cell, ())
         ]
-        self.admit(found)
+        self.admit(messages)
 
     def admit(self, messages: list[tuple[int, int]]) -> None:
-        """Add messages to the alphabets of their links, and translate the steps for them."""
+        """Add messages to the alphabets of their links, and translate the steps again."""
         for link, message in messages:
             self.alphabets[link] = sorted({*self.alphabets[link], message})
             if len(self.alphabets[link]) > MOST_MESSAGES:
@@ -91,105 +97,103 @@ class Encoding:
         self.conditions.clear()
         self._lowering = Lowering(self.terms, self.variables, self.alphabets)
         system = self.system
-        real = [(one, system.block_of(one.label)) for one in system.instances if system.rules[one.rule] not in HORIZONS]
+        real = [(i, system.block_of(i.label)) for i in system.instances if system.rules[i.rule] not in HORIZONS]
         self.steps = [step for instance, block in real for step in self._steps(instance, block)]
         never, zero = self.terms.false, self.terms.int(0)
         self.horizon = [
             step
-            for one in system.beyond
+            for cut in system.beyond
             for step in self._steps(
-                Instance(one.block.rule, 0, one.block.arguments, one.condition, (), never, {}, zero), one.block
+                Instance(cut.block.rule, 0, cut.block.arguments, cut.condition, (), never, {}, zero), cut.block
             )
         ]
 
     @property
     def state(self) -> list[Variable]:
-        """The variables of a state."""
-        return [one for cell in self.system.variable_cells for one in self.variables_of(cell)]
+        """The state variables, without inputs."""
+        return [var for cell in self.system.variable_cells for var in self.variables_of(cell)]
 
     def variables_of(self, cell: int) -> list[Variable]:
-        """The variables that stand for a cell."""
-        of, leaf = self.variables.of, self.system.cells[cell].leaf
+        variable, leaf = self.variables.of, self.system.cells[cell].leaf
         if cell in self.alphabets:
-            return [of(Role.HAS, cell, message) for message in self.alphabets[cell]]
+            return [variable(Role.HAS, cell, message) for message in self.alphabets[cell]]
         if isinstance(leaf, FifoLeaf):
             roles = (Role.USED, Role.ITEM) if leaf.bits else (Role.USED,)
-            return [of(role, cell, k) for k in range(leaf.capacity) for role in roles]
-        return [of(Role.SCALAR, cell)]
+            return [variable(role, cell, k) for k in range(leaf.capacity) for role in roles]
+        return [variable(Role.SCALAR, cell)]
 
     def values(self, cell: int, value: int | tuple[int, ...]) -> dict[Variable, int]:
-        """What the variables of a cell are if it has a value."""
+        """Return the assignment of a cell's variables that represents ``value``."""
         if not isinstance(value, tuple):
             return {self.variables.of(Role.SCALAR, cell): int(value)}
-        found = {}
-        for one in self.variables_of(cell):
-            is_used = one.index < len(value)
-            if one.role is Role.ITEM:
-                found[one] = value[one.index] if is_used else 0
+        assignment = {}
+        for var in self.variables_of(cell):
+            is_used = var.index < len(value)
+            if var.role is Role.ITEM:
+                assignment[var] = value[var.index] if is_used else 0
             else:
-                found[one] = int(one.index in value if one.role is Role.HAS else is_used)
-        return found
+                assignment[var] = int(var.index in value if var.role is Role.HAS else is_used)
+        return assignment
 
     # Conditions on states.
 
     def condition(self, expr: Expr) -> Expr:
-        """Where a condition of the model may be true: for some values of the inputs."""
+        """Translate a condition of the model. It may hold wherever the result holds for some inputs."""
         if expr not in self.conditions:
-            found = self._lowering.scalar(expr)
-            self.conditions[expr] = self.terms.and_(found, self._lowering.constraint([found]))
+            flat = self._lowering.scalar(expr)
+            self.conditions[expr] = self.terms.and_(flat, self._lowering.constraint([flat]))
         return self.conditions[expr]
 
     def _initial_values(self) -> Iterator[list[dict[int, tuple[int, ...]]]]:
-        """For each variable of the model, the values that its cells may start with."""
-        for name, (of, cells) in self.system.places.items():
+        """For each variable of the model, yield the initial assignments of its cells."""
+        for name, (typ, cells) in self.system.places.items():
             values, varying = self.system.model.initial_values[name], set(cells) - self.system.constants.keys()
             if varying and values.count > MOST_INITIAL:
                 raise Unsupported(f"{name} has more than {MOST_INITIAL} initial values")
             if varying:
-                yield [{c: v for c, v in zip(cells, of.split(one), strict=True) if c in varying} for one in values]
+                yield [{c: v for c, v in zip(cells, typ.split(x), strict=True) if c in varying} for x in values]
 
     def initial(self) -> list[Expr]:
-        """What is true of initial states."""
+        """Return the conjuncts of the initial condition."""
         terms = self.terms
         parts = []
-        for ways in self.starts:
-            each = ([self.equals(*pair) for held in way.items() for pair in self.values(*held).items()] for way in ways)
-            parts.append(terms.or_(*(terms.and_(*way) for way in each)))
+        for opts in self.starts:
+            cases = ([self.equals(*pair) for kv in opt.items() for pair in self.values(*kv).items()] for opt in opts)
+            parts.append(terms.or_(*(terms.and_(*opt) for opt in cases)))
         start = self.system.start
         return parts if start is None else [*parts, self.condition(Terms().or_(start.value, start.fault))]
 
     def equals(self, variable: Variable, value: int) -> Expr:
-        """That a variable has a value."""
         terms, expr = self.terms, variable.expr
         return terms.eq(expr, terms.bool(bool(value)) if expr.kind is Kind.BOOL else terms.int(value))
 
-    def idle(self, is_meant: Callable[[Step], bool]) -> list[Expr]:
-        """What is true where none of some steps is enabled, nor leads beyond the horizon."""
+    def idle(self, is_selected: Callable[[Step], bool]) -> list[Expr]:
+        """Return conditions stating that no selected step is enabled or exceeds the horizon."""
         terms = self.terms
         parts: list[Expr] = []
         by_head: dict[int, dict[int | None, list[Expr]]] = defaultdict(lambda: defaultdict(list))
-        for step in filter(is_meant, (*self.steps, *self.horizon)):
+        for step in filter(is_selected, (*self.steps, *self.horizon)):
             disabled = terms.and_(step.there, terms.not_(step.guard))
             (parts if step.link is None else by_head[step.link][step.head]).append(disabled)
         for link, heads in by_head.items():
-            is_empty = terms.not_(terms.or_(*(one.expr for one in self.variables_of(link))))
+            is_empty = terms.not_(terms.or_(*(var.expr for var in self.variables_of(link))))
             parts.append(terms.or_(is_empty, *(terms.and_(*disabled) for disabled in heads.values())))
         return parts
 
     # Steps.
 
     def fits(self, step: Step) -> Expr:
-        """That all which a step sends is in the alphabets."""
+        """Return the condition that all messages sent by ``step`` are in the alphabets."""
         return self.terms.not_(self.terms.or_(*(is_new for _, is_new, _ in self.strangers(step))))
 
     def strangers(self, step: Step) -> Iterator[tuple[int, Expr, Expr]]:
-        """What a step may send that is in no alphabet: the link, when it does, and the message."""
+        """Yield (link, condition, message) for each send that may fall outside the link's alphabet."""
         terms = self.terms
         for link, sent in step.sends.items():
-            known = [(terms.true, terms.int(m)) for m in self.alphabets[link]]
+            alphabet = [(terms.true, terms.int(m)) for m in self.alphabets[link]]
             for when, message in sent:
                 if not message.is_const:
-                    yield link, terms.and_(when, terms.not_(contains(terms, known, message))), message
+                    yield link, terms.and_(when, terms.not_(contains(terms, alphabet, message))), message
                 elif message.data not in self.alphabets[link]:
                     yield link, when, message
 
@@ -200,50 +204,50 @@ class Encoding:
         link = block.queue if block.queue in self.alphabets else None
         for head in [None] if link is None else self.alphabets[link]:
             keep_going()
-            lowering, there = self._lowering, terms.true
+            flattener, precondition = self._lowering, terms.true
             if link is not None and head is not None:
-                lowering = Lowering(terms, self.variables, self.alphabets, (link, head))
-                there = self.variables.of(Role.HAS, link, head).expr
-            scalar = lowering.scalar
+                flattener = Lowering(terms, self.variables, self.alphabets, (link, head))
+                precondition = self.variables.of(Role.HAS, link, head).expr
+            scalar = flattener.scalar
             guard = scalar(instance.guard)
-            fault = terms.or_(
+            error = terms.or_(
                 *(terms.and_(scalar(c.path), scalar(c.guard), terms.not_(scalar(c.holds))) for c in checks)
             )
-            updates, sends = self._updates(instance, lowering) if guard is not terms.false else ({}, {})
+            updates, sends = self._updates(instance, flattener) if guard is not terms.false else ({}, {})
             sent = [part for entries in sends.values() for entry in entries for part in entry]
-            there = terms.and_(there, lowering.constraint([guard, fault, *updates.values(), *sent]))
+            precondition = terms.and_(precondition, flattener.constraint([guard, error, *updates.values(), *sent]))
             title = name if head is None else f"{name} of message {head}"
-            yield Step(title, instance, rule, block, head, there, guard, fault, updates, sends)
+            yield Step(title, instance, rule, block, head, precondition, guard, error, updates, sends)
 
-    def _updates(self, instance: Instance, lowering: Lowering) -> tuple[dict[Variable, Expr], dict[int, list[Entry]]]:
+    def _updates(self, instance: Instance, flattener: Lowering) -> tuple[dict[Variable, Expr], dict[int, list[Entry]]]:
         terms = self.terms
         updates: dict[Variable, Expr] = {}
         sends: dict[int, list[Entry]] = {}
         for cell, expr in instance.updates.items():
             variables = self.variables_of(cell)
             if expr.kind is not Kind.FIFO:
-                updates[variables[0]] = lowering.scalar(expr)
+                updates[variables[0]] = flattener.scalar(expr)
             elif cell in self.alphabets:
-                entries = dict(entries_of(lowering.queue(expr)))
-                kept = {one: entries.pop((cell, one.index), (terms.false,))[0] for one in variables}
+                entries = dict(entries_of(flattener.queue(expr)))
+                kept = {var: entries.pop((cell, var.index), (terms.false,))[0] for var in variables}
                 sends[cell] = sent = [entry for entry in entries.values() if entry[0] is not terms.false]
-                for one, stays in kept.items():
-                    updates[one] = terms.or_(stays, contains(terms, sent, terms.int(one.index))) if sent else stays
-            elif isinstance(slots := lowering.queue(expr), Members):
+                for var, stays in kept.items():
+                    updates[var] = terms.or_(stays, contains(terms, sent, terms.int(var.index))) if sent else stays
+            elif isinstance(slots := flattener.queue(expr), Members):
                 raise Unsupported("a step copies a link into a queue")
             else:
-                updates |= {one: slots[one.index][one.role is Role.ITEM] for one in variables}
-        return {one: new for one, new in updates.items() if new is not one.expr}, sends
+                updates |= {var: slots[var.index][var.role is Role.ITEM] for var in variables}
+        return {var: new for var, new in updates.items() if new is not var.expr}, sends
 
     def is_about_capacity(self, check: Check) -> bool:
-        """Whether a check is the compiler's own for a free slot on a link that is a set."""
+        """Return whether ``check`` is the compiler's test for a free slot on an abstracted link."""
         queues = () if check.room_in is None else spine(check.room_in)
         return any(queue.op is Op.FIFO_CELL and queue.data[0] in self.alphabets for queue in queues)
 
 
 def spine(queue: Expr) -> list[Expr]:
-    """A queue, and all queues that it is made from."""
-    found = [queue]
-    for expr in found:
-        found += [arg for arg in expr.args if arg.kind is Kind.FIFO and arg not in found]
-    return found
+    """Return a queue expression and all queue expressions that it is built from."""
+    queues = [queue]
+    for expr in queues:
+        queues += [arg for arg in expr.args if arg.kind is Kind.FIFO and arg not in queues]
+    return queues

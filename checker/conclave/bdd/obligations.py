@@ -1,8 +1,8 @@
-"""What makes a proof one, as questions in SMT-LIB to which the answer must be ``unsat``.
+"""The proof obligations, as SMT-LIB queries that must all be ``unsat``.
 
-Nothing here rests on decision diagrams: the steps are translated as for the other engines that use Z3, and a set of
-states is a formula. The invariant holds initially, is closed under the steps and has no bad state. Each step that a bad
-run may take for ever lowers a rank, and raises none before that one.
+They do not depend on the BDD library: steps are translated as for the other SMT engines, and a set of states is a
+formula. The invariant holds initially, is inductive and excludes the bad states. Each step that a bad run may take
+infinitely often decreases some rank and increases no earlier one.
 """
 
 from __future__ import annotations
@@ -28,71 +28,70 @@ from conclave.smt.smtlib import symbol
 from conclave.smt.translate import Translator
 
 CLOSURES = "consecution of"
-"""How the names of obligations begin that say that no step leaves a set."""
+"""Name prefix of the obligations stating that a set is closed under a step."""
 
 
 class _Constants(dict[int, Any]):
-    """Z3's constants for the variables of an encoding, made when they are first read."""
+    """The Z3 constants for the variables of an encoding, created on first use."""
 
     def __init__(self, encoding: Encoding) -> None:
         self._variables = encoding.variables
 
     def __missing__(self, number: int) -> Any:
-        one = self._variables[number]
-        if one.expr.kind is expressions.Kind.BOOL:
+        var = self._variables[number]
+        if var.expr.kind is expressions.Kind.BOOL:
             self[number] = z3.Bool(f"v{number}")
         else:
             self[number] = Number(
-                z3.BitVec(f"v{number}", one.width) if one.width else None, one.expr.low, one.expr.high
+                z3.BitVec(f"v{number}", var.width) if var.width else None, var.expr.low, var.expr.high
             )
         return self[number]
 
 
 class Obligations:
-    """The obligations of a proof about an encoding. Raises ``LookupError`` if it names what the encoding lacks.
+    """The obligations of a proof about an encoding. Raises ``LookupError`` if the proof names unknown things.
 
-    needs_no_horizon: whether the encoding is one of the model only as long as no step leads beyond its bounds.
+    ``needs_no_horizon``: the encoding is faithful only as long as no step exceeds its bounds.
     """
 
-    def __init__(self, encoding: Encoding, proof: Proof, claims: Sequence[Claim], needs_no_horizon: bool) -> None:
+    def __init__(self, encoding: Encoding, proof: Proof, props: Sequence[Claim], needs_no_horizon: bool) -> None:
         self._encoding, self._terms = encoding, encoding.terms
         self._constants = _Constants(encoding)
         self._translator = Translator(self._constants)
-        self._named = {one.name: one for one in encoding.state}
+        self._named = {var.name: var for var in encoding.state}
         self._definitions: list[str] = []
         self._names: dict[object, str] = {}
         self._sets: dict[int, tuple[str, list[Variable]]] = {}
         self._invariant = proof.invariant
-        found = [*self._of_invariant(needs_no_horizon or any(claim.runs for claim in claims))]
-        for claim in claims:
-            found.append(self._excluded(f"{claim.name}: no bad state", claim.bad_states(encoding)))
-            arguments = proof.arguments[claim.name]
-            if len(arguments) != len(claim.runs):
-                raise LookupError(f"{len(claim.runs)} arguments about the runs that violate {claim.name}")
-            for shape, argument in zip(claim.runs, arguments, strict=True):
-                found += self._of_runs(claim.name, shape, argument)
-        self.questions = list({one.parts: one for one in reversed(found)}.values())[::-1]
+        obligations = [*self._of_invariant(needs_no_horizon or any(prop.runs for prop in props))]
+        for prop in props:
+            obligations.append(self._excluded(f"{prop.name}: no bad state", prop.bad_states(encoding)))
+            arguments = proof.arguments[prop.name]
+            if len(arguments) != len(prop.runs):
+                raise LookupError(f"{len(prop.runs)} arguments about the runs that violate {prop.name}")
+            for shape, argument in zip(prop.runs, arguments, strict=True):
+                obligations += self._of_runs(prop.name, shape, argument)
+        self.questions = list({obligation.parts: obligation for obligation in reversed(obligations)}.values())[::-1]
 
     def preamble(self) -> list[str]:
-        """The declarations and definitions that the questions need."""
         variables = [self._encoding.variables[number] for number in sorted(self._constants)]
-        declared = [f"(declare-const {_name(one)} {_sort(one)}) ; {one.name}" for one in variables if one.width]
+        declared = [f"(declare-const {_name(var)} {_sort(var)}) ; {var.name}" for var in variables if var.width]
         return [*declared, *self._definitions]
 
     # The invariant.
 
     def _of_invariant(self, has_no_horizon: bool) -> Iterator[Obligation]:
-        encoding, inside = self._encoding, self._in(self._invariant)
-        yield Obligation("initiation", (*self._all(encoding.initial()), _not(inside)))
+        encoding, invariant = self._encoding, self._in(self._invariant)
+        yield Obligation("initiation", (*self._all(encoding.initial()), _not(invariant)))
         for step in encoding.steps:
             keep_going()
             taken = self._terms.and_(step.there, step.guard)
-            wrong = self._terms.or_(step.fault, self._terms.and_(step.guard, self._terms.not_(encoding.fits(step))))
-            if wrong is not self._terms.false:
-                yield self._excluded(f"{step.name} is no model error", [step.there, wrong])
+            error = self._terms.or_(step.fault, self._terms.and_(step.guard, self._terms.not_(encoding.fits(step))))
+            if error is not self._terms.false:
+                yield self._excluded(f"{step.name} is no model error", [step.there, error])
             if step.updates:
                 leaves = (self._truth(taken), _not(self._applied(self._invariant, step)))
-                yield Obligation(f"{CLOSURES} {step.name}", (inside, *leaves))
+                yield Obligation(f"{CLOSURES} {step.name}", (invariant, *leaves))
         for step in encoding.horizon if has_no_horizon else ():
             yield self._excluded(f"{step.name} stays before the horizon", [step.there, step.guard])
 
@@ -102,47 +101,47 @@ class Obligations:
     # Runs.
 
     def _of_runs(self, name: str, shape: BadRuns, argument: Argument) -> Iterator[Obligation]:
-        encoding, region, inside = self._encoding, argument.region, self._in(self._invariant)
+        encoding, region, inv = self._encoding, argument.region, self._in(self._invariant)
         within = self._all(map(encoding.condition, shape.within))
-        there = [] if region is None else [self._in(region)]
+        inside = [] if region is None else [self._in(region)]
         if region is not None:
             start = self._all(encoding.initial()) if shape.from_start else ()
             trigger = self._all(map(encoding.condition, shape.trigger))
-            yield Obligation(f"{name}: bad runs begin in their region", (inside, *start, *trigger, _not(there[0])))
+            yield Obligation(f"{name}: bad runs begin in their region", (inv, *start, *trigger, _not(inside[0])))
             for step in shape.steps(encoding):
                 leaves = (*self._all([step.there, step.guard]), _not(self._applied(region, step)))
-                yield Obligation(f"{CLOSURES} {step.name} in a region of {name}", (inside, *there, *within, *leaves))
-        yield Obligation(f"{name}: no bad run ends", (inside, *there, *self._all(shape.end(encoding))))
-        lasting = () if argument.is_general else (*there, *within, *self._all(map(encoding.condition, shape.lasting)))
-        owed = duties(encoding, shape) if any(rank.kind is Kind.FAIR for rank in argument.ranks) else {}
+                yield Obligation(f"{CLOSURES} {step.name} in a region of {name}", (inv, *inside, *within, *leaves))
+        yield Obligation(f"{name}: no bad run ends", (inv, *inside, *self._all(shape.end(encoding))))
+        lasting = () if argument.is_general else (*inside, *within, *self._all(map(encoding.condition, shape.lasting)))
+        fairness = duties(encoding, shape) if any(rank.kind is Kind.FAIR for rank in argument.ranks) else {}
         for step in shape.last_steps(encoding):
             keep_going()
-            fails = "true"  # if no rank strikes the step off
+            fails = "true"  # if no rank decreases
             for rank in reversed(argument.ranks):
-                raised, struck = self._effect(rank, step, owed)
-                fails = _or(raised, _and(_not(struck), fails))
+                rises, falls = self._effect(rank, step, fairness)
+                fails = _or(rises, _and(_not(falls), fails))
             taken = self._all([step.there, step.guard])
-            yield Obligation(f"{name}: {step.name} lowers a rank", (inside, *lasting, *taken, fails))
+            yield Obligation(f"{name}: {step.name} lowers a rank", (inv, *lasting, *taken, fails))
 
-    def _effect(self, rank: Rank, step: Step, owed: Mapping[str, Duty]) -> tuple[str, str]:
-        """When a step does what a rank forbids, and when the rank strikes it off."""
+    def _effect(self, rank: Rank, step: Step, fairness: Mapping[str, Duty]) -> tuple[str, str]:
+        """Return the conditions under which ``step`` violates ``rank``, and under which it decreases it."""
         terms = self._terms
         if rank.kind is Kind.DRAINS:
             has = self._named[rank.name]
-            raised = self._truth(contains(terms, step.sends.get(has.cell, ()), terms.int(has.index)))
-            struck = "true" if (step.link, step.head) == (has.cell, has.index) else "false"
+            rises = self._truth(contains(terms, step.sends.get(has.cell, ()), terms.int(has.index)))
+            falls = "true" if (step.link, step.head) == (has.cell, has.index) else "false"
         elif rank.states is None:
             raise LookupError("the set of a rank")
         else:
             now, after = self._in(rank.states), self._in(rank.states, step)
-            raised, struck = ("false", "false") if now == after else (_and(now, _not(after)), _and(_not(now), after))
+            rises, falls = ("false", "false") if now == after else (_and(now, _not(after)), _and(_not(now), after))
             if rank.kind is Kind.FAIR:
-                duty = owed[rank.name]
-                done = _and(self._truth(duty.steps.get(step, terms.false)), _not(after))
-                raised, struck = _or(raised, _or(done, _and(self._truth(duty.excused), _not(now)))), _not(now)
-        where, later = self._in(rank.where), self._in(rank.where, step)
-        crosses = "false" if where == later else f"(xor {where} {later})"
-        return _or(crosses, _and(where, raised)), _and(where, struck)
+                fair = fairness[rank.name]
+                done = _and(self._truth(fair.steps.get(step, terms.false)), _not(after))
+                rises, falls = _or(rises, _or(done, _and(self._truth(fair.excused), _not(now)))), _not(now)
+        applies, applies_after = self._in(rank.where), self._in(rank.where, step)
+        crosses = "false" if applies == applies_after else f"(xor {applies} {applies_after})"
+        return _or(crosses, _and(applies, rises)), _and(applies, falls)
 
     # Formulas.
 
@@ -155,7 +154,7 @@ class Obligations:
         return self._defined(expr, "Bool", lambda: self._translator.truth(expr).sexpr())
 
     def _defined(self, key: object, sort: str, text: Any) -> str:
-        """The name of a term, which is defined when it is first asked for."""
+        """Return the name of a term, defining it on first use."""
         if key not in self._names:
             body, name = text(), f"t{len(self._names)}"
             self._names[key] = name
@@ -163,7 +162,7 @@ class Obligations:
         return self._names[key]
 
     def _value(self, variable: Variable, step: Step | None) -> str:
-        """A variable, before a step or after it."""
+        """Return the value of ``variable`` after ``step``, or its current value if ``step`` is None."""
         if step is None or variable not in step.updates:
             self._constants[variable.expr.data]
             return _name(variable)
@@ -176,31 +175,31 @@ class Obligations:
         )
 
     def _in(self, states: Diagram, after: Step | None = None) -> str:
-        """That the state is in a set, or that it is after a step."""
+        """Return a named formula stating that the state, or its successor under ``after``, is in ``states``."""
         text = self._applied(states, after)
         return text if states.root < 2 else self._defined(text, "Bool", lambda: text)
 
     def _applied(self, states: Diagram, after: Step | None) -> str:
-        """The same without a name, for one question: a solver keeps what has a name, and this is a whole diagram."""
+        """Like ``_member``, but unnamed, for a single query: a solver retains named terms, and this is a whole BDD."""
         if states.root < 2:
             return "true" if states.root else "false"
         if id(states) not in self._sets:
             read = [self._named[name] for name in dict.fromkeys(node[0] for node in states.nodes)]
             self._sets[id(states)] = name, _ = symbol(f"set{len(self._sets)}"), read
-            parameters = " ".join(f"({_name(one)} {_sort(one)})" for one in read)
+            parameters = " ".join(f"({_name(var)} {_sort(var)})" for var in read)
             self._definitions.append(f"(define-fun {name} ({parameters}) Bool\n{self._formula(states)})")
         name, read = self._sets[id(states)]
-        return f"({name} {' '.join(self._value(one, after) for one in read)})"
+        return f"({name} {' '.join(self._value(var, after) for var in read)})"
 
     def _formula(self, states: Diagram) -> str:
-        """A diagram as nested ``let``, one for all nodes of the same height."""
+        """Print a diagram as nested ``let`` bindings, one per height."""
         names, heights, layers = ["false", "true"], [0, 0], defaultdict[int, list[str]](list)
         for name, k, high, low in states.nodes:
-            one = self._named[name]
-            if not 0 <= k < one.width or min(high, low) < 0:
+            var = self._named[name]
+            if not 0 <= k < var.width or min(high, low) < 0:
                 raise LookupError(f"bit {k} of {name}")
-            is_bool = one.expr.kind is expressions.Kind.BOOL
-            bit = _name(one) if is_bool else f"(= ((_ extract {k} {k}) {_name(one)}) #b1)"
+            is_bool = var.expr.kind is expressions.Kind.BOOL
+            bit = _name(var) if is_bool else f"(= ((_ extract {k} {k}) {_name(var)}) #b1)"
             heights.append(1 + max(heights[high], heights[low]))
             layers[heights[-1]].append(f"(n{len(names)} (ite {bit} {names[high]} {names[low]}))")
             names.append(f"n{len(names)}")

@@ -1,4 +1,4 @@
-"""A proof as plain data: sets of states, and ranks that fall. The search makes one, and Z3 confirms it."""
+"""Proofs as plain data: an invariant and ranking functions. The BDD search builds them, and Z3 confirms them."""
 
 from __future__ import annotations
 
@@ -7,15 +7,15 @@ from dataclasses import dataclass
 from enum import Enum
 
 TITLE = "; Conclave certificate, form 4: an invariant and ranking functions as decision diagrams"
-"""The first line of a proof that is written to a file."""
+"""The first line of a certificate."""
 
 
 @dataclass(frozen=True)
 class Diagram:
-    """A set of states.
+    """A set of states as a BDD.
 
-    nodes: a variable, which of its bits, and the numbers of the nodes for 1 and for 0. Numbers 0 and 1 are false and
-    true, so that the first node has the number 2; each node comes after those that it names.
+    Each of the ``nodes`` is (variable, bit, high child, low child). Children 0 and 1 are false and true, so the first
+    node has number 2. Every node comes after its children.
     """
 
     nodes: tuple[tuple[str, int, int, int], ...]
@@ -23,19 +23,20 @@ class Diagram:
 
 
 class Kind(Enum):
-    """Why some steps are taken only finitely often."""
+    """The reason why some steps are taken only finitely often."""
 
     ENTERS = "enters"  # they enter a set that no step leaves
     DRAINS = "drains"  # they take a message that no step sends
-    FAIR = "fair"  # they begin outside of a set that no step leaves, and that a duty leads into
+    FAIR = "fair"  # they start outside a set that no step leaves and that a fairness constraint leads into
 
 
 @dataclass(frozen=True)
 class Rank:
-    """One component of a lexicographic ranking function. It speaks of the steps that those before it have left.
+    """One component of a lexicographic ranking function. It covers the steps that earlier components leave.
 
-    where: the states in which it counts; no step enters or leaves them. states: the set, unless it ``DRAINS``. name:
-    the variable of the message, or the duty.
+    ``where``: the states in which it applies. No step enters or leaves them.
+    ``states``: the set that ``kind`` refers to, or None for ``DRAINS``.
+    ``name``: the variable of the message, or the fairness constraint.
     """
 
     kind: Kind
@@ -46,10 +47,11 @@ class Rank:
 
 @dataclass(frozen=True)
 class Argument:
-    """Why there is no bad run of one shape.
+    """The proof that no bad run of one shape exists.
 
-    region: the states of such runs, from their trigger on; None if the invariant serves. ranks: why none is infinite.
-    is_general: the ranks fall in the whole invariant, whatever the shape demands of states.
+    ``region``: the states of such runs from their trigger on, or None if the invariant suffices.
+    ``ranks``: the ranking function that excludes infinite runs.
+    ``is_general``: the ranks decrease throughout the invariant, regardless of the shape's state conditions.
     """
 
     region: Diagram | None
@@ -59,10 +61,10 @@ class Argument:
 
 @dataclass(frozen=True)
 class Proof:
-    """All that is needed to check properties of a model.
+    """Everything needed to check the properties of a model.
 
-    alphabets: by name, the links that are sets and their packed messages. arguments: by property, one for each shape
-    of a bad run.
+    ``alphabets``: the packed messages of each abstracted link, by name.
+    ``arguments``: for each property, one argument per shape of bad run.
     """
 
     alphabets: Mapping[str, Sequence[int]]

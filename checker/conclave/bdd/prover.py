@@ -1,8 +1,8 @@
-"""The attempts take turns: links as sets, the same with losses, and the exact encoding.
+"""Interleaves three proof attempts: links as sets, links as lossy sets, and the exact encoding.
 
-None is best for all models. Sets suit algorithms that stand reordering and duplicates; losses make diagrams smaller,
-but few algorithms stand them; the exact encoding proves most, and is the only one that refutes. An attempt is dropped
-as soon as the states that it has found rule out all that is open.
+None is best for all models. Sets suit algorithms that tolerate reordering and duplication. Losses make BDDs smaller,
+but few algorithms tolerate them. The exact encoding proves the most, and is the only one that can refute. An attempt is
+dropped as soon as its states rule out a proof of every open property.
 """
 
 from __future__ import annotations
@@ -32,39 +32,39 @@ from conclave.language.properties import NO_MODEL_ERROR
 from conclave.language.steps import Step
 
 BYTES_PER_NODE = 40
-"""Of OxiDD: a node, and its share of the tables."""
+"""Memory of an OxiDD node, including its share of the tables."""
 HEAD_START = 1_000_000_000
-"""Work, in nodes visited, that compact sets do alone: about a minute. One exact step may take as long."""
+"""Work (in visited nodes, about a minute) before the exact encoding starts. One exact step may take as long."""
 BULKY = 8
-"""The work of sets counts so many times while their diagram is not compact."""
+"""Factor on the work of a set abstraction while its BDD is not compact."""
 POSTPONED = 300_000_000
-"""Work that sets may do before lossy sets, which prove less, go on."""
+"""Work by which lossy sets fall behind plain sets once they can prove less."""
 GLANCE, GLANCE_NODES, GLANCE_SECONDS = 15_000_000, 1 << 22, 8.0
-"""The work, the nodes, and the time for the exact encoding, if it is only to tell whether a link can be full."""
+"""Limits for the exact encoding when it only probes whether a link can be full."""
 EXACT_SHARE = 4
-"""Beside sets, the exact encoding gets one part in so many of their work."""
+"""The set abstractions get this many times the work of the exact encoding."""
 FIRST_LOOK = 20_000
-"""Work after which an attempt is first asked whether it can still prove anything; then whenever that has doubled."""
+"""Work after which an attempt is first checked for obstacles. The check repeats whenever the work doubles."""
 WEIGHINGS = 8
-"""Whether its diagram is compact is asked whenever its work has grown by one part in so many."""
+"""Compactness is tested again whenever the work has grown by the reciprocal of this."""
 
 FULL_LINK = "no step goes wrong if links have no capacity; whether one can be full is not checked"
 
 
 @dataclass(frozen=True)
 class Proved:
-    """The properties of a proof hold. meets_horizon: up to the horizon."""
+    """The properties of ``proof`` hold; only up to the horizon if ``meets_horizon``."""
 
     subject: Subject
     proof: Proof
     meets_horizon: bool
     vacuous: frozenset[str]
-    """Properties that are asked in no state."""
+    """The properties whose scope contains no reachable state."""
 
 
 @dataclass(frozen=True)
 class Refuted:
-    """A run that violates a property, or ends in a model error. It is yet to be replayed."""
+    """A run that violates a property or ends in a model error. It has not been replayed yet."""
 
     name: str
     initial: State
@@ -73,7 +73,7 @@ class Refuted:
 
 @dataclass
 class _Turn:
-    """An attempt, which is made when its turn has come."""
+    """An attempt and its scheduling state. The attempt is created in its first time slice."""
 
     subject: Subject
     is_lossy: bool
@@ -99,200 +99,198 @@ class _Turn:
 
 
 class Prover:
-    """Proves or refutes what is ``open``. The caller takes from there what it accepts; ``why`` tells of the rest.
+    """Proves or refutes the ``open`` properties. The caller removes those it accepts; ``reasons`` explains the rest.
 
-    memory: bytes. tell: is told whether sets are still tried, whether the diagram at hand is
-    compact, and the nodes of all.
+    ``memory``: the limit in bytes.
+    ``notify``: receives whether sets are still tried, whether the current BDD is compact, and the total node count.
     """
 
     def __init__(
-        self, subjects: Sequence[Subject], names: Sequence[str], memory: int, tell: Callable[[bool, bool, int], None]
+        self, subjects: Sequence[Subject], names: Sequence[str], memory: int, notify: Callable[[bool, bool, int], None]
     ):
         self.open, self.why = list(names), dict[str, str]()
-        self._tell = tell
-        sets = [one for one in subjects if one.has_sets]
-        self._turns = [_Turn(one, is_lossy, 0) for one in sets for is_lossy in (False, True)]
-        self._turns += [_Turn(one, False, HEAD_START if sets else 0) for one in subjects if not one.has_sets]
-        for turn in self._turns:
-            for name, why in turn.subject.refused.items():
-                self._rule_out(turn, [name], why)
+        self._tell = notify
+        sets = [subject for subject in subjects if subject.has_sets]
+        self._turns = [_Turn(subject, is_lossy, 0) for subject in sets for is_lossy in (False, True)]
+        self._turns += [_Turn(s, False, HEAD_START if sets else 0) for s in subjects if not s.has_sets]
+        for task in self._turns:
+            for name, reason in task.subject.refused.items():
+                self._rule_out(task, [name], reason)
         self._nodes = min(max(memory // BYTES_PER_NODE // len(self._turns), 1 << 12), 1 << 30)
 
     def findings(self) -> Iterator[Proved | Refuted]:
-        """What is found, as it is found."""
-        while turns := [turn for turn in self._turns if self._wanted(turn)]:
-            turn = min(turns, key=self._due)
+        while tasks := [task for task in self._turns if self._wanted(task)]:
+            task = min(tasks, key=self._due)
             try:
-                yield from self._glance(turn) if self._is_glance(turn) else aside(self._take(turn))
-            except Unsupported as problem:
-                self._rule_out(turn, self._wanted(turn), f"not with {turn.title}: {problem}")
+                yield from self._glance(task) if self._is_glance(task) else aside(self._take(task))
+            except Unsupported as error:
+                self._rule_out(task, self._wanted(task), f"not with {task.title}: {error}")
             except MemoryError:
-                self._rule_out(turn, self._wanted(turn), f"out of memory with {turn.title}; give more with --memory")
-            for one in self._turns:
-                if not self._wanted(one):
-                    one.attempt = one.search = None
+                self._rule_out(task, self._wanted(task), f"out of memory with {task.title}; give more with --memory")
+            for peer in self._turns:
+                if not self._wanted(peer):
+                    peer.attempt = peer.search = None
 
     def given_up(self) -> list[str]:
-        """What is open, and no attempt works on; or only beyond what sets have shown."""
-        wanted = {name for turn in self._turns for name in self._wanted(turn)}
+        """Return the open properties that no attempt works on, or that lack only the check for full links."""
+        wanted = {name for task in self._turns for name in self._wanted(task)}
         return [name for name in self.open if name not in wanted or self.why.get(name) == FULL_LINK]
 
-    def stop(self, why: str) -> None:
-        """Give up all that is open."""
-        self.why = dict.fromkeys(self.open, why)
+    def stop(self, reason: str) -> None:
+        self.why = dict.fromkeys(self.open, reason)
         self._turns = []
 
-    def _wanted(self, turn: _Turn) -> list[str]:
-        """What an attempt may still decide."""
-        names = [name for name in self.open if name not in turn.ruled_out]
+    def _wanted(self, task: _Turn) -> list[str]:
+        """Return the properties that an attempt may still decide."""
+        names = [name for name in self.open if name not in task.ruled_out]
         if names == [NO_MODEL_ERROR.name] and self.why.get(names[0]) == FULL_LINK:
-            return [] if turn.has_sets or turn.work > GLANCE else names
+            return [] if task.has_sets or task.work > GLANCE else names
         return names
 
-    def _due(self, turn: _Turn) -> int:
-        """After how much work of the others it is the turn of an attempt."""
-        if turn.waits:
-            return turn.waits + turn.work * EXACT_SHARE
-        sets = (one for one in self._turns if one.subject is turn.subject and not one.is_lossy)
-        proves_less = turn.is_lossy and any(len(self._wanted(one)) > len(self._wanted(turn)) for one in sets)
-        return turn.work * (1 if turn.is_compact else BULKY) + (POSTPONED if proves_less else 0)
+    def _due(self, task: _Turn) -> int:
+        """Return the weighted work of an attempt. The attempt with the least runs next."""
+        if task.waits:
+            return task.waits + task.work * EXACT_SHARE
+        sets = (peer for peer in self._turns if peer.subject is task.subject and not peer.is_lossy)
+        proves_less = task.is_lossy and any(len(self._wanted(peer)) > len(self._wanted(task)) for peer in sets)
+        return task.work * (1 if task.is_compact else BULKY) + (POSTPONED if proves_less else 0)
 
-    def _rule_out(self, turn: _Turn, names: Sequence[str], why: str) -> None:
-        turn.ruled_out.update(names)
+    def _rule_out(self, task: _Turn, names: Sequence[str], reason: str) -> None:
+        task.ruled_out.update(names)
         for name in names:
-            if not turn.is_lossy and self.why.get(name) != FULL_LINK:
-                self.why[name] = why
+            if not task.is_lossy and self.why.get(name) != FULL_LINK:
+                self.why[name] = reason
 
-    def _is_glance(self, turn: _Turn) -> bool:
-        return all(self.why.get(name) == FULL_LINK for name in self._wanted(turn))
+    def _is_glance(self, task: _Turn) -> bool:
+        return all(self.why.get(name) == FULL_LINK for name in self._wanted(task))
 
-    def _glance(self, turn: _Turn) -> list[Proved | Refuted]:
-        """What is found soon. Work is counted between steps, and a single one may take minutes."""
-        found: list[Proved | Refuted] = []
+    def _glance(self, task: _Turn) -> list[Proved | Refuted]:
+        """Run an attempt under a short deadline, since work is counted between steps and one may take minutes."""
+        results: list[Proved | Refuted] = []
         try:
             with within(Deadline(GLANCE_SECONDS)):
-                while not found and self._wanted(turn):
-                    found += aside(self._take(turn))
+                while not results and self._wanted(task):
+                    results += aside(self._take(task))
         except GaveUp:
-            keep_going()  # raises again unless it was the time of the glance
-        turn.ruled_out.update(self.open)
-        return found
+            keep_going()  # re-raises unless only the probe's deadline expired
+        task.ruled_out.update(self.open)
+        return results
 
-    def _take(self, turn: _Turn) -> Iterator[Proved | Refuted]:
-        def tell() -> None:
-            begun = [(one, one.attempt.search.diagrams.manager) for one in self._turns if one.attempt is not None]
-            has_sets = any(one.has_sets for one, _ in begun)
-            self._tell(has_sets, turn.is_compact, sum(manager.approx_num_inner_nodes() for _, manager in begun))
+    def _take(self, task: _Turn) -> Iterator[Proved | Refuted]:
+        def report() -> None:
+            started = [(peer, peer.attempt.search.diagrams.manager) for peer in self._turns if peer.attempt is not None]
+            has_sets = any(peer.has_sets for peer, _ in started)
+            self._tell(has_sets, task.is_compact, sum(manager.approx_num_inner_nodes() for _, manager in started))
 
-        if turn.attempt is None or turn.search is None:
-            nodes = min(self._nodes, GLANCE_NODES) if self._is_glance(turn) else self._nodes
-            turn.attempt = Attempt(Encoding(turn.subject.system, turn.has_sets), turn.is_lossy, nodes, tell)
-            turn.search = turn.attempt.search.search()
-        is_complete = next(turn.search, True)
-        if turn.work > turn.weigh_at:
-            turn.weigh_at, turn.is_compact = turn.work + turn.work // WEIGHINGS, turn.attempt.search.is_compact()
-        due = self._due(turn)
-        tell()
-        if is_complete or turn.work > turn.look_at:
-            turn.look_at = 2 * turn.work
-            yield from self._look(turn, turn.attempt, tell)
-        if is_complete and self._wanted(turn) and self._due(turn) <= due:  # otherwise a better attempt comes first
-            yield from self._conclude(turn, turn.attempt)
+        if task.attempt is None or task.search is None:
+            nodes = min(self._nodes, GLANCE_NODES) if self._is_glance(task) else self._nodes
+            task.attempt = Attempt(Encoding(task.subject.system, task.has_sets), task.is_lossy, nodes, report)
+            task.search = task.attempt.search.search()
+        is_complete = next(task.search, True)
+        if task.work > task.weigh_at:
+            task.weigh_at, task.is_compact = task.work + task.work // WEIGHINGS, task.attempt.search.is_compact()
+        vtime = self._due(task)
+        report()
+        if is_complete or task.work > task.look_at:
+            task.look_at = 2 * task.work
+            yield from self._look(task, task.attempt, report)
+        if is_complete and self._wanted(task) and self._due(task) <= vtime:  # otherwise a better attempt comes first
+            yield from self._conclude(task, task.attempt)
 
-    def _look(self, turn: _Turn, attempt: Attempt, tell: Callable[[], None]) -> Iterator[Refuted]:
-        """Rule out what the states found so far are in the way of."""
-        subject = turn.subject
-        refutes = not turn.has_sets and subject.room is None
+    def _look(self, task: _Turn, attempt: Attempt, on_progress: Callable[[], None]) -> Iterator[Refuted]:
+        """Rule out the properties that the states found so far prevent, and refute them if the encoding is exact."""
+        subject = task.subject
+        refutes = not task.has_sets and subject.room is None
         if attempt.goes_wrong():
             if refutes:
-                yield Refuted(NO_MODEL_ERROR.name, *shortest_run(attempt.search, None, tell)[:2])
-            self._rule_out(turn, self.open, f"with {turn.title}, a step may be a model error")
+                yield Refuted(NO_MODEL_ERROR.name, *shortest_run(attempt.search, None, on_progress)[:2])
+            self._rule_out(task, self.open, f"with {task.title}, a step may be a model error")
         elif subject.room is not None and attempt.meets_horizon():
-            self._rule_out(turn, self.open, f"with {turn.title}, a counter may pass {subject.room} or a bound")
-        for name in self._wanted(turn):
-            claim = subject.claims.get(name)
-            obstacle = "" if claim is None else attempt.obstacle(claim)
-            if claim is not None and obstacle:
-                bad = claim.bad_states(attempt.encoding)
-                if refutes and not claim.runs and attempt.has_state(bad):
-                    initial, steps, goes_wrong = shortest_run(attempt.search, bad, tell)
-                    yield Refuted(NO_MODEL_ERROR.name if goes_wrong else name, initial, steps)
-                self._rule_out(turn, [name], f"with {turn.title}, {obstacle}")
+            self._rule_out(task, self.open, f"with {task.title}, a counter may pass {subject.room} or a bound")
+        for name in self._wanted(task):
+            prop = subject.claims.get(name)
+            obstacle = "" if prop is None else attempt.obstacle(prop)
+            if prop is not None and obstacle:
+                bad = prop.bad_states(attempt.encoding)
+                if refutes and not prop.runs and attempt.has_state(bad):
+                    initial, steps, is_error = shortest_run(attempt.search, bad, on_progress)
+                    yield Refuted(NO_MODEL_ERROR.name if is_error else name, initial, steps)
+                self._rule_out(task, [name], f"with {task.title}, {obstacle}")
 
-    def _conclude(self, turn: _Turn, attempt: Attempt) -> Iterator[Proved]:
-        """Prove what the reachable states admit."""
-        claims, arguments = turn.subject.claims, dict[str, list[Argument]]()
-        names = [name for name in self._wanted(turn) if name in claims]
+    def _conclude(self, task: _Turn, attempt: Attempt) -> Iterator[Proved]:
+        """Prove the remaining properties from the complete set of reachable states."""
+        props, arguments = task.subject.claims, dict[str, list[Argument]]()
+        names = [name for name in self._wanted(task) if name in props]
         for name in names:
             try:
-                arguments[name] = attempt.arguments(claims[name])
-            except NotProved as problem:
-                self._rule_out(turn, [name], f"with {turn.title}, {problem}")
-        turn.subject.demand_any_capacity(attempt.encoding)
-        if turn.subject.may_overflow:
+                arguments[name] = attempt.arguments(props[name])
+            except NotProved as error:
+                self._rule_out(task, [name], f"with {task.title}, {error}")
+        task.subject.demand_any_capacity(attempt.encoding)
+        if task.subject.may_overflow:
             self.why[NO_MODEL_ERROR.name] = FULL_LINK
-        if arguments or (not turn.subject.may_overflow and NO_MODEL_ERROR.name in self.open):
-            asked = (name for name in arguments if not attempt.has_state(claims[name].asked(attempt.encoding)))
-            yield Proved(turn.subject, attempt.proof(arguments), attempt.meets_horizon(), frozenset(asked))
-        for other in self._turns:  # lossy sets have all states of sets, and prove no more
-            if other is turn or (other.is_lossy and turn.has_sets):
-                other.ruled_out.update(self.open)
+        if arguments or (not task.subject.may_overflow and NO_MODEL_ERROR.name in self.open):
+            vacuous = (name for name in arguments if not attempt.has_state(props[name].asked(attempt.encoding)))
+            yield Proved(task.subject, attempt.proof(arguments), attempt.meets_horizon(), frozenset(vacuous))
+        for peer in self._turns:  # lossy sets include all states of plain sets, so they prove no more
+            if peer is task or (peer.is_lossy and task.has_sets):
+                peer.ruled_out.update(self.open)
 
 
-# A shortest counterexample of an exact encoding: a breadth-first search, then back through its layers.
+# Shortest counterexamples of the exact encoding: breadth-first search, then backward through its layers.
 
 
 def shortest_run(
-    search: Reachable, bad: Sequence[Expr] | None, tell: Callable[[], None]
+    search: Reachable, bad: Sequence[Expr] | None, on_progress: Callable[[], None]
 ) -> tuple[State, list[Step], bool]:
-    """An initial state and steps to a state that is bad, or that has a model error: there must be one.
+    """Return an initial state, the steps to a bad state or a model error, and whether it is an error.
 
-    The run ends with the step that goes wrong if that comes first; the third result says so.
+    One of the two must be reachable. A run to a model error ends with the failing step.
     """
     diagrams, encoding, system = search.diagrams, search.encoding, search.encoding.system
     relations = [search.relation(step) for step in encoding.steps if step.updates]
     layers = [seen := search.initial()]
     while True:
-        found = diagrams.false if bad is None else diagrams.where(layers[-1], bad)
-        faults = (diagrams.where(layers[-1], [step.fault]) for step in encoding.steps)
-        wrong = next((states for states in faults if states.satisfiable()), None)
-        if found.satisfiable() or wrong is not None:
+        violating = diagrams.false if bad is None else diagrams.where(layers[-1], bad)
+        errors = (diagrams.where(layers[-1], [step.fault]) for step in encoding.steps)
+        failing = next((states for states in errors if states.satisfiable()), None)
+        if violating.satisfiable() or failing is not None:
             break
-        following = diagrams.false
+        image = diagrams.false
         for relation in relations:
             diagrams.tidy()
-            tell()
-            following |= relation.image(layers[-1])
-        layers.append(following & ~seen)
+            on_progress()
+            image |= relation.image(layers[-1])
+        layers.append(image & ~seen)
         assert layers[-1].satisfiable()
-        seen |= following
-    run = [_one_of(search, found if wrong is None else wrong)]
+        seen |= image
+    run = [_one_of(search, violating if failing is None else failing)]
     for layer in layers[-2::-1]:
         diagrams.tidy()
         run.append(_one_of(search, reduce(or_, (layer & relation.leads_into(run[-1][1]) for relation in relations))))
     states, successors = [cells for cells, _ in reversed(run)], Evaluation(system).successors
     moves: list[tuple[CellState, CellState | None]] = [
         *pairwise(states),
-        *([] if wrong is None else [(states[-1], None)]),
+        *([] if failing is None else [(states[-1], None)]),
     ]
     steps = [system.step(next(k for _, k, to in successors(before) if to == after), before) for before, after in moves]
-    return system.decode(states[0]), steps, wrong is not None
+    return system.decode(states[0]), steps, failing is not None
 
 
 def _one_of(search: Reachable, states: Bdd) -> tuple[CellState, Bdd]:
-    """One state of a set: its cells, and the set of it alone."""
+    """Return the cells of one state in ``states``, and the BDD of that state alone."""
     diagrams, encoding, system = search.diagrams, search.encoding, search.encoding.system
     bits = states.pick_cube()
     assert bits is not None
     values = {
-        one: one.expr.low + sum(bool(bits[bit]) << k for k, bit in enumerate(diagrams.bits[one]))
-        for one in encoding.state
+        var: var.expr.low + sum(bool(bits[bit]) << k for k, bit in enumerate(diagrams.bits[var]))
+        for var in encoding.state
     }
     cells: dict[int, Any] = dict(system.constants)
     for cell in system.variable_cells:
-        own = encoding.variables_of(cell)
-        items = {one.index: values[one] for one in own if one.role is Role.ITEM}
-        queue = tuple(items.get(one.index, 0) for one in own if one.role is Role.USED and values[one])
-        cells[cell] = queue if system.cells[cell].kind is Kind.FIFO else values[own[0]]
-    alone = diagrams.where(diagrams.true, [encoding.equals(*pair) for pair in values.items()])
-    return tuple(cells[cell.number] for cell in system.cells), alone
+        variables = encoding.variables_of(cell)
+        items = {var.index: values[var] for var in variables if var.role is Role.ITEM}
+        queue = tuple(items.get(var.index, 0) for var in variables if var.role is Role.USED and values[var])
+        cells[cell] = queue if system.cells[cell].kind is Kind.FIFO else values[variables[0]]
+    singleton = diagrams.where(diagrams.true, [encoding.equals(*pair) for pair in values.items()])
+    return tuple(cells[cell.number] for cell in system.cells), singleton

@@ -1,4 +1,4 @@
-"""Obligations put to Z3: each kind to the solver that suits it, on all cores."""
+"""Discharges obligations with Z3 in parallel, using the solver configuration that suits each kind."""
 
 from __future__ import annotations
 
@@ -17,19 +17,19 @@ from conclave.smt.script import Obligation
 from conclave.smt.solvers import new_context, session, solver_threads, stoppable
 
 TOGETHER = 32
-"""So many questions about one set share a solver, which learns about the set; more would burden it."""
+"""Number of obligations about one set that share an incremental solver. More would slow it down."""
 HARD = 4000
-"""After so many conflicts, a question gets a solver of its own: in company, a hard one takes up to 20 times as long."""
+"""Conflicts after which an obligation gets its own solver. In a shared one, it may take 20 times as long."""
 MOST_THREADS = 8
-"""Each has a copy of all definitions."""
+"""Each thread holds a copy of all definitions."""
 INFLATION = 20
-"""So many times its size may a formula get when its choices between messages are made choices between truth values."""
+"""Factor by which a formula may grow when if-then-else terms over messages are lifted to Booleans."""
 _TOO_HARD = "max-conflicts-reached"
 
 
 @dataclass(frozen=True)
 class Confirmation:
-    """How far Z3 has come. refuted: the obligation that fails, if one does. stopped: why not all were asked."""
+    """Z3's progress. ``refuted`` names a failing obligation, and ``stopped`` is the reason for stopping early."""
 
     proved: int
     count: int
@@ -37,35 +37,35 @@ class Confirmation:
     stopped: GaveUp | None = None
 
 
-def ask(preamble: Sequence[str], questions: Sequence[Obligation], limits: Limits, threads: int = 1) -> Confirmation:
-    """Whether all obligations are unsatisfiable. The first that is not is named, however many threads there are."""
-    work, stopped = _Work("\n".join(preamble), questions, limits), None
+def ask(preamble: Sequence[str], obligations: Sequence[Obligation], limits: Limits, threads: int = 1) -> Confirmation:
+    """Check that all obligations are unsatisfiable. The first failure is reported, whatever the thread count."""
+    work, stopped = _Work("\n".join(preamble), obligations, limits), None
     try:
         with session(), within(limits):
             z3.set_param("tactic.blast_term_ite.max_inflation", INFLATION)  # the tactic takes no parameters of its own
-            contexts = [new_context() for _ in range(min(threads, MOST_THREADS, len(questions)))]
+            contexts = [new_context() for _ in range(min(threads, MOST_THREADS, len(obligations)))]
             stoppable(lambda: work.do(contexts), lambda: work.stop(contexts))
-    except GaveUp as problem:
-        stopped = problem
+    except GaveUp as error:
+        stopped = error
     if work.refuted:
-        return Confirmation(len(work.proved), len(questions), min(work.refuted, key=lambda pair: pair[0])[1])
-    assert stopped is not None or len(work.proved) == len(questions)
-    return Confirmation(len(work.proved), len(questions), stopped=stopped)
+        return Confirmation(len(work.proved), len(obligations), min(work.refuted, key=lambda pair: pair[0])[1])
+    assert stopped is not None or len(work.proved) == len(obligations)
+    return Confirmation(len(work.proved), len(obligations), stopped=stopped)
 
 
 class _Work:
-    """Batches of questions, which threads take in order. refuted: the number of a batch, and the name that fails."""
+    """Batches of obligations that threads take in order. ``refuted`` holds (batch number, obligation name) pairs."""
 
-    def __init__(self, preamble: str, questions: Sequence[Obligation], limits: Limits) -> None:
+    def __init__(self, preamble: str, obligations: Sequence[Obligation], limits: Limits) -> None:
         self._preamble, self._limits, self._is_stopped = preamble, limits, False
-        self._waiting = list(enumerate(_batches(questions)))[::-1]
+        self._waiting = list(enumerate(_batches(obligations)))[::-1]
         self.proved: list[Obligation] = []
         self.refuted: list[tuple[int, str]] = []
 
     def do(self, contexts: Sequence[Any]) -> None:
-        begun = [solver_threads(MOST_THREADS).submit(self._take_batches, context) for context in contexts]
-        for one in wait(begun).done:
-            one.result()
+        futures = [solver_threads(MOST_THREADS).submit(self._take_batches, context) for context in contexts]
+        for future in wait(futures).done:
+            future.result()
 
     def stop(self, contexts: Sequence[Any]) -> None:
         self._is_stopped = True
@@ -78,10 +78,10 @@ class _Work:
             parser.from_string(self._preamble)
             while not self.refuted and not self._is_stopped and (taken := self._next()):
                 self._answer(*taken, parser)
-        except z3.Z3Exception as problem:
+        except z3.Z3Exception as error:
             self._is_stopped = True
-            if any(word in str(problem) for word in ("memory", "canceled")):
-                raise self._limits.problem(str(problem)) from None
+            if any(word in str(error) for word in ("memory", "canceled")):
+                raise self._limits.problem(str(error)) from None
             raise
 
     def _next(self) -> tuple[int, list[Obligation]] | None:
@@ -91,7 +91,6 @@ class _Work:
             return None
 
     def _answer(self, number: int, batch: list[Obligation], parser: Any) -> bool:
-        """Whether all questions of a batch are proved."""
 
         def formulas(parts: Sequence[str]) -> Any:
             return parser.from_string("".join(f"(assert {part})" for part in parts))
@@ -102,40 +101,40 @@ class _Work:
         if is_shared:
             solver.set(max_conflicts=HARD)
         solver.add(formulas(batch[0].parts[: 1 if is_shared else None]))
-        for k, one in enumerate(batch):
-            switches = [z3.FreshBool(ctx=parser.ctx)] if is_shared else []
-            solver.add([z3.Implies(switch, part) for switch in switches for part in formulas(one.parts[1:])])
-            answer = z3.unknown if self._is_stopped else solver.check(*switches)
-            if answer == z3.sat:
-                self.refuted.append((number, one.name))
-            elif answer == z3.unknown and is_shared and solver.reason_unknown() == _TOO_HARD:
-                return all(self._answer(number, part, parser) for part in ([one], batch[k + 1 :]) if part)
-            elif answer == z3.unknown and not self._is_stopped:
+        for k, obligation in enumerate(batch):
+            literals = [z3.FreshBool(ctx=parser.ctx)] if is_shared else []
+            solver.add([z3.Implies(literal, part) for literal in literals for part in formulas(obligation.parts[1:])])
+            result = z3.unknown if self._is_stopped else solver.check(*literals)
+            if result == z3.sat:
+                self.refuted.append((number, obligation.name))
+            elif result == z3.unknown and is_shared and solver.reason_unknown() == _TOO_HARD:
+                return all(self._answer(number, part, parser) for part in ([obligation], batch[k + 1 :]) if part)
+            elif result == z3.unknown and not self._is_stopped:
                 self._is_stopped = True
                 raise self._limits.problem(solver.reason_unknown())
-            if answer != z3.unsat:
+            if result != z3.unsat:
                 return False
-            self.proved.append(one)
-            solver.add([z3.Not(switch) for switch in switches])
+            self.proved.append(obligation)
+            solver.add([z3.Not(literal) for literal in literals])
         return True
 
 
-def _batches(questions: Sequence[Obligation]) -> Iterator[list[Obligation]]:
-    """Questions that begin with the same assertion go together, but not those that have a second diagram."""
+def _batches(obligations: Sequence[Obligation]) -> Iterator[list[Obligation]]:
+    """Batch the obligations that share their first assertion, except those that contain a second BDD."""
     shared: dict[tuple[str, ...], list[Obligation]] = {}
-    for one in questions:
-        if one.name.startswith((SIMULATES, CLOSURES)):
-            yield [one]
+    for obligation in obligations:
+        if obligation.name.startswith((SIMULATES, CLOSURES)):
+            yield [obligation]
         else:
-            shared.setdefault(one.parts[:1], []).append(one)
-    for alike in shared.values():
-        yield from (alike[k : k + TOGETHER] for k in range(0, len(alike), TOGETHER))
+            shared.setdefault(obligation.parts[:1], []).append(obligation)
+    for group in shared.values():
+        yield from (group[k : k + TOGETHER] for k in range(0, len(group), TOGETHER))
 
 
-def _solver_for(one: Obligation, context: Any) -> Any:
-    if one.name.startswith(SIMULATES):
+def _solver_for(obligation: Obligation, context: Any) -> Any:
+    if obligation.name.startswith(SIMULATES):
         return z3.Then("simplify", "blast-term-ite", "simplify", "bit-blast", "sat", ctx=context).solver()
     solver = z3.SimpleSolver(context)
-    # To decide along the structure of the formula is to follow the paths of a diagram: four times as fast.
+    # Splitting along the formula's structure follows the paths of a BDD, which is four times as fast.
     solver.set(auto_config=False, case_split=3, random_seed=SEED)
     return solver

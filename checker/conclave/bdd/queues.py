@@ -1,4 +1,4 @@
-"""Expressions of a model as expressions over scalars: a queue becomes its slots, or the set of its messages."""
+"""Flattens expressions to scalars: a queue becomes its slots or, if abstracted, the set of its messages."""
 
 from __future__ import annotations
 
@@ -11,31 +11,29 @@ from conclave.compiler.expr import Expr, Kind, Op, Terms, all_below, descend
 from conclave.compiler.rebuild import made_of
 
 UNBOUNDED = 2**61
-"""The upper bound of the length of a link without a capacity. Sets can only compare such a length with a constant."""
+"""Upper bound on the length of a link without a capacity. Such a length can only be compared with a constant."""
 COUNTS = "the model counts the messages on a link without a capacity, or looks at their order"
 
 Entry = tuple[Expr, Expr]
-"""Whether an element is there, and the packed element."""
+"""The condition that an element is present, and the packed element."""
 
 Slots = list[Entry]
-"""A queue as it is, the head first. A free slot holds 0."""
+"""An exact queue, head first. A free slot holds 0."""
 
 
 @dataclass(frozen=True)
 class Members:
-    """A link of which only the set of messages is known.
-
-    entries: by ``(cell, message)`` what a link held before the step; by anything else what was put there in the step.
-    """
+    """An abstracted link. ``entries`` from before the step have keys ``(cell, message)``; other keys mark sends."""
 
     cell: int
     entries: Mapping[Hashable, Entry]
 
 
 class Lowering:
-    """Translates expressions, each once.
+    """Translates expressions to scalars, with memoization.
 
-    alphabets: by cell, the messages of each link that is a set. head: a link, and the message that is at its head.
+    ``alphabets``: the messages of each abstracted link, by cell.
+    ``head``: a link, and the message that is assumed to be at its head.
     """
 
     def __init__(
@@ -50,31 +48,31 @@ class Lowering:
         self._sources: dict[Variable, Members] = {}
 
     def scalar(self, root: Expr) -> Expr:
-        """A truth value or a number."""
-        found: Expr = self._value(root, self._known)
-        return found
+        value: Expr = self._value(root, self._known)
+        return value
 
     def queue(self, root: Expr) -> Slots | Members:
-        """A queue."""
-        found: Slots | Members = self._value(root, self._known)
-        return found
+        value: Slots | Members = self._value(root, self._known)
+        return value
 
     def constraint(self, roots: list[Expr]) -> Expr:
-        """What is known of the inputs in translated expressions: a message that is looked at is one of its link."""
-        terms, found = self._terms, dict[Variable, Expr]()
+        """Constrain the inputs of translated expressions: a message that is peeked at is on its link."""
+        terms, facts = self._terms, dict[Variable, Expr]()
         while self._sources and (
-            new := [v for v in self._variables.read_by(roots) if v in self._sources.keys() - found]
+            new := [v for v in self._variables.read_by(roots) if v in self._sources.keys() - facts]
         ):
-            for one in new:
-                of = self._sources[one]
-                found[one] = terms.or_(terms.not_(some(terms, of)), contains(terms, of.entries.values(), one.expr))
-            roots = [found[one] for one in new]
-        return terms.and_(*found.values())
+            for peek in new:
+                link = self._sources[peek]
+                facts[peek] = terms.or_(
+                    terms.not_(some(terms, link)), contains(terms, link.entries.values(), peek.expr)
+                )
+            roots = [facts[peek] for peek in new]
+        return terms.and_(*facts.values())
 
-    def _value(self, root: Expr, known: dict[Expr, Any]) -> Any:
-        for expr in descend([root], known):
-            known[expr] = self._translate(expr, [known[arg] for arg in expr.args])
-        return known[root]
+    def _value(self, root: Expr, cache: dict[Expr, Any]) -> Any:
+        for expr in descend([root], cache):
+            cache[expr] = self._translate(expr, [cache[arg] for arg in expr.args])
+        return cache[root]
 
     def _translate(self, expr: Expr, args: list[Any]) -> Any:
         if expr.op in (Op.EQ, Op.LT, Op.LE) and {arg.op for arg in expr.args} == {Op.LENGTH, Op.CONST}:
@@ -98,17 +96,18 @@ class Lowering:
     # Queues.
 
     def _queue(self, expr: Expr, args: list[Any]) -> Slots | Members:
-        terms, of = self._terms, self._variables.of
+        terms, var = self._terms, self._variables.of
         free = (terms.false, terms.int(0))
         if expr.op is Op.FIFO_EMPTY:
             return [free] * terms.shape(expr)[1]
         if expr.op is Op.FIFO_CELL:
             cell, bits, capacity = expr.data
             if cell in self._alphabets:
-                known = self._alphabets[cell]
-                return Members(cell, {(cell, m): (of(Role.HAS, cell, m).expr, terms.int(m)) for m in known})
+                alphabet = self._alphabets[cell]
+                return Members(cell, {(cell, m): (var(Role.HAS, cell, m).expr, terms.int(m)) for m in alphabet})
             return [
-                (of(Role.USED, cell, k).expr, of(Role.ITEM, cell, k).expr if bits else free[1]) for k in range(capacity)
+                (var(Role.USED, cell, k).expr, var(Role.ITEM, cell, k).expr if bits else free[1])
+                for k in range(capacity)
             ]
         if expr.op is Op.ITE:
             return self._either(*args)
@@ -140,52 +139,52 @@ class Lowering:
         for key, (_, message) in {**left, **right}.items():
             (p, x), (q, y) = (side.get(key, (terms.false, message)) for side in (left, right))
             merged[key] = (terms.ite(condition, p, q), terms.ite(condition, x, y))
-        return Members(next(one.cell for one in (a, b) if isinstance(one, Members)), merged)
+        return Members(next(queue.cell for queue in (a, b) if isinstance(queue, Members)), merged)
 
-    def _without_head(self, about: Expr, queue: Members) -> Members:
-        terms, stays = self._terms, self._variables.of(Role.STAYS, queue.cell, about=about).expr
-        head = self._known_head(about)
+    def _without_head(self, source: Expr, queue: Members) -> Members:
+        terms, stays = self._terms, self._variables.of(Role.STAYS, queue.cell, about=source).expr
+        head = self._known_head(source)
         if head is None:
             raise Unsupported("a step takes a message from a link other than by receiving it")
         entries = {
-            key: (terms.and_(there, terms.or_(terms.not_(terms.eq(message, head)), stays)), message)
-            for key, (there, message) in queue.entries.items()
+            key: (terms.and_(present, terms.or_(terms.not_(terms.eq(message, head)), stays)), message)
+            for key, (present, message) in queue.entries.items()
         }
         return Members(queue.cell, entries)
 
     def _known_head(self, queue: Expr) -> Expr | None:
-        is_own = self._head is not None and queue.op is Op.FIFO_CELL and queue.data[0] == self._head[0]
-        return self._terms.int(self._head[1]) if self._head is not None and is_own else None
+        is_head_link = self._head is not None and queue.op is Op.FIFO_CELL and queue.data[0] == self._head[0]
+        return self._terms.int(self._head[1]) if self._head is not None and is_head_link else None
 
-    # What is asked of queues.
+    # Queries on queues.
 
-    def _length(self, about: Expr, queue: Slots | Members) -> Expr:
-        terms, found = self._terms, self._terms.int(0)
+    def _length(self, source: Expr, queue: Slots | Members) -> Expr:
+        terms, result = self._terms, self._terms.int(0)
         if isinstance(queue, Members):
-            length = self._variables.of(Role.LENGTH, queue.cell, about=about).expr
-            least = terms.ite(terms.lt(found, length), length, terms.int(1))
-            return terms.ite(some(terms, queue), least, found)
+            length = self._variables.of(Role.LENGTH, queue.cell, about=source).expr
+            positive = terms.ite(terms.lt(result, length), length, terms.int(1))
+            return terms.ite(some(terms, queue), positive, result)
         for k, (used, _) in enumerate(queue, start=1):
-            found = terms.ite(used, terms.int(k), found)
-        return found
+            result = terms.ite(used, terms.int(k), result)
+        return result
 
     def _length_compared(self, expr: Expr) -> Expr:
         terms, (a, b) = self._terms, expr.args
-        about, k = (b.args[0], a.data) if a.is_const else (a.args[0], b.data)
+        source, k = (b.args[0], a.data) if a.is_const else (a.args[0], b.data)
         if expr.op is Op.EQ:
-            return terms.and_(self._at_least(about, k), terms.not_(self._at_least(about, k + 1)))
+            return terms.and_(self._at_least(source, k), terms.not_(self._at_least(source, k + 1)))
         if a.is_const:
-            return self._at_least(about, k + (expr.op is Op.LT))
-        return terms.not_(self._at_least(about, k + (expr.op is Op.LE)))
+            return self._at_least(source, k + (expr.op is Op.LT))
+        return terms.not_(self._at_least(source, k + (expr.op is Op.LE)))
 
-    def _at_least(self, about: Expr, k: int) -> Expr:
-        terms, queue = self._terms, self.queue(about)
+    def _at_least(self, src: Expr, k: int) -> Expr:
+        terms, queue = self._terms, self.queue(src)
         if k <= 0:
             return terms.true
         if not isinstance(queue, Members):
             return queue[k - 1][0] if k <= len(queue) else terms.false
-        any_ = some(terms, queue) if self._known_head(about) is None else terms.true
-        return any_ if k == 1 else terms.and_(any_, self._variables.of(Role.AT_LEAST, queue.cell, k, about).expr)
+        has_any = some(terms, queue) if self._known_head(src) is None else terms.true
+        return has_any if k == 1 else terms.and_(has_any, self._variables.of(Role.AT_LEAST, queue.cell, k, src).expr)
 
     def _item(self, expr: Expr, queue: Slots | Members, index: Expr) -> Expr:
         if not isinstance(queue, Members):
@@ -199,52 +198,50 @@ class Lowering:
         return seen.expr
 
     def _over_members(self, expr: Expr, args: list[Expr]) -> list[Expr]:
-        """The arguments of a junction, in which ``any`` or ``all`` over the slots of a link is one over its members."""
+        """Rewrite a junction's arguments so that ``any`` or ``all`` over a link's slots ranges over its messages."""
         terms, is_any = self._terms, expr.op is Op.OR
-        asked: dict[tuple[Expr, Expr], dict[int, int]] = {}
-        for place, arg in enumerate(expr.args):
+        quantifiers: dict[tuple[Expr, Expr], dict[int, int]] = {}
+        for index, arg in enumerate(expr.args):
             slot = _slot_asked(arg, is_any)
             if slot is None or not isinstance(queue := self.queue(slot[1].args[0]), Members):
                 continue
             used, item = slot
             cases = []
-            for there, message in queue.entries.values():
+            for present, message in queue.entries.values():
                 body = self._value(arg, {used: terms.bool(is_any), item: message})
-                cases.append(terms.and_(there, body) if is_any else terms.or_(terms.not_(there), body))
+                cases.append(terms.and_(present, body) if is_any else terms.or_(terms.not_(present), body))
             whole = terms.or_(*cases) if is_any else terms.and_(*cases)
-            inputs = [one.about for one in self._variables.read_by([whole]) if one.about is not None]
+            inputs = [var.about for var in self._variables.read_by([whole]) if var.about is not None]
             if item not in all_below(inputs):  # such an input would differ from message to message
-                asked.setdefault((item.args[0], whole), {})[item.args[1].data] = place
-        for (about, whole), places in asked.items():
-            if len(places) == terms.shape(about)[1]:  # of fewer slots, it would depend on the order
-                args = [whole if place in places.values() else arg for place, arg in enumerate(args)]
+                quantifiers.setdefault((item.args[0], whole), {})[item.args[1].data] = index
+        for (source, whole), indices in quantifiers.items():
+            if len(indices) == terms.shape(source)[1]:  # with fewer slots, the result would depend on the order
+                args = [whole if index in indices.values() else arg for index, arg in enumerate(args)]
         return args
 
 
 def _slot_asked(expr: Expr, is_any: bool) -> tuple[Expr, Expr] | None:
-    """Of ``k < length(q) and p(item(q, k))``, or of its dual: the comparison and the item."""
+    """Match ``k < length(q) and p(item(q, k))`` or its dual, and return the comparison and the item."""
     for used in expr.args if expr.op is (Op.AND if is_any else Op.OR) else ():
         if used.op is (Op.LT if is_any else Op.LE):
             k, length = used.args if is_any else used.args[::-1]
             if k.is_const and length.op is Op.LENGTH:
-                items = (one for one in all_below([expr]) if one.op is Op.ITEM and one.args == (length.args[0], k))
+                items = (part for part in all_below([expr]) if part.op is Op.ITEM and part.args == (length.args[0], k))
                 if item := next(items, None):
                     return used, item
     return None
 
 
 def entries_of(queue: Slots | Members) -> Mapping[Hashable, Entry]:
-    """What a queue may hold, in no order."""
+    """Return the possible elements of a queue, in no particular order."""
     if isinstance(queue, Members):
         return queue.entries
     return {k: entry for k, entry in enumerate(queue) if not entry[0].is_const or entry[0].data}
 
 
 def some(terms: Terms, queue: Members) -> Expr:
-    """That a link is not empty."""
-    return terms.or_(*(there for there, _ in queue.entries.values()))
+    return terms.or_(*(present for present, _ in queue.entries.values()))
 
 
 def contains(terms: Terms, entries: Iterable[Entry], message: Expr) -> Expr:
-    """That a message is among some entries."""
-    return terms.or_(*(terms.and_(there, terms.eq(held, message)) for there, held in entries))
+    return terms.or_(*(terms.and_(present, terms.eq(element, message)) for present, element in entries))

@@ -1,7 +1,7 @@
-"""That an encoding has all runs of its model: as obligations for Z3, and tried on random runs of the model's Python.
+"""Shows that the encoding simulates the model: by obligations for Z3, and by tests on random runs.
 
-Each variable of the encoding, inputs included, is a function of a state of the model. With these functions put in, a
-step of the encoding must be the step of the model, as long as no link overflows.
+Each variable of the encoding, including inputs, is a function of the model's state. After substituting these functions,
+each step of the encoding must equal the model's step, as long as no link overflows.
 """
 
 from __future__ import annotations
@@ -31,15 +31,15 @@ from conclave.smt.translate import Translator
 from conclave.smt.variables import state_vector
 
 RANDOM_STEPS, LONGEST_RUN = 120, 60
-"""Steps of all random runs together, and of one."""
+"""Number of steps in all random runs together, and in a single run."""
 SIMULATES = "the encoding has"
-"""How the names of these obligations begin."""
+"""Name prefix of the simulation obligations."""
 
 
 class Simulation(dict[int, Any]):
-    """By number of a variable, what it is in a state of the model; and the obligations that compare the two.
+    """Maps each variable's number to its value in a state of the model, and builds the simulation obligations.
 
-    Make it after all conditions have been translated: it compares those, too.
+    Create it after all conditions have been translated, because it checks these too.
     """
 
     def __init__(self, encoding: Encoding) -> None:
@@ -55,60 +55,59 @@ class Simulation(dict[int, Any]):
         self.questions = [self._of_start(), *map(self._of_instance, by_instance.values()), *self._of_conditions()]
 
     def preamble(self) -> list[str]:
-        """The declarations and definitions that the questions need."""
         constants = [*self._state.terms, *self._message.values()]
-        return [*(f"(declare-const {one.sexpr()} {sort_of(one)})" for one in constants), *self._definitions]
+        return [*(f"(declare-const {term.sexpr()} {sort_of(term)})" for term in constants), *self._definitions]
 
-    # What variables mean.
+    # The abstraction function.
 
     def __missing__(self, number: int) -> Any:
         self[number] = self._meaning(self._encoding.variables[number])
         return self[number]
 
-    def _meaning(self, one: Variable) -> Any:
-        held = self._state.values[one.cell]
-        match one.role:
+    def _meaning(self, var: Variable) -> Any:
+        value = self._state.values[var.cell]
+        match var.role:
             case Role.SCALAR:
-                return held
+                return value
             case Role.USED:
-                return held.used[one.index]
+                return value.used[var.index]
             case Role.ITEM:
-                return queue_slots.item(held, numbers.constant(one.index))
+                return queue_slots.item(value, numbers.constant(var.index))
             case Role.HAS:
-                return self._holds(held, z3.BitVecVal(one.index, self._bits(one.cell)))
-        assert one.about is not None
-        if one.role is Role.PEEK:
-            queue, index = self._model.values(one.about.args)
+                return self._holds(value, z3.BitVecVal(var.index, self._bits(var.cell)))
+        assert var.about is not None
+        if var.role is Role.PEEK:
+            queue, index = self._model.values(var.about.args)
             is_there = z3.And(
                 numbers.at_most(numbers.constant(0), index), numbers.less(index, queue_slots.length(queue))
             )
             seen = (queue_slots.item(queue, k) for k in (index, numbers.constant(0)))
-            return numbers.choose(is_there, next(seen), next(seen), one.expr.low, one.expr.high)
-        queue = self._model.value(one.about)
-        if one.role is Role.STAYS:
+            return numbers.choose(is_there, next(seen), next(seen), var.expr.low, var.expr.high)
+        queue = self._model.value(var.about)
+        if var.role is Role.STAYS:
             return self._holds(queue_slots.pop(queue), queue.items[0] if queue.items else z3.BitVecVal(0, 1))
-        return queue_slots.length(queue) if one.role is Role.LENGTH else queue_slots.at_least(queue, one.index)
+        return queue_slots.length(queue) if var.role is Role.LENGTH else queue_slots.at_least(queue, var.index)
 
     def _slots(self, queue: Queue, messages: list[int]) -> Iterator[tuple[str, str]]:
-        """For each slot, as text: that it is used, and that it holds one of some messages."""
+        """For each slot, yield SMT-LIB text stating that it is used, and that it holds one of ``messages``."""
         for k, used in enumerate(queue.used):
             item = queue.items[k].sexpr() if queue.bits else ""
             cases = (f"(= {item} (_ bv{m} {queue.bits}))" if item else "true" for m in messages)
             yield used.sexpr(), f"(or false {' '.join(cases)})"
 
     def _is_typed(self, cell: int) -> str:
-        """That a cell holds a value of its type; a link that is a set, messages of its alphabet."""
+        """State that a cell is well typed. An abstracted link must hold only messages of its alphabet."""
         if cell not in self._typed:
-            held, parts = self._state.values[cell], []
-            if isinstance(held, Queue):
+            value, parts = self._state.values[cell], []
+            if isinstance(value, Queue):
                 ahead = "true"
-                free, known = self._slots(held, [0]), self._slots(held, self._encoding.alphabets.get(cell, []))
+                free, known = self._slots(value, [0]), self._slots(value, self._encoding.alphabets.get(cell, []))
                 for (used, is_zero), (_, is_known) in zip(free, known, strict=True):
                     is_known = is_known if cell in self._encoding.alphabets else "true"
                     parts.append(f"(ite {used} (and {ahead} {is_known}) {is_zero})")
                     ahead = used
-            elif isinstance(held, Number) and held.term is not None:
-                parts.append(z3.ULE(held.term, held.high - held.low).sexpr())
+            elif isinstance(value, Number) and value.term is not None:
+                parts.append(z3.ULE(value.term, value.high - value.low).sexpr())
             self._typed[cell] = f"typed{cell}"
             self._definitions.append(f"(define-fun typed{cell} () Bool (and true {' '.join(parts)}))")
         return self._typed[cell]
@@ -118,55 +117,56 @@ class Simulation(dict[int, Any]):
 
     # Obligations.
 
-    def _obligation(self, name: str, cells: frozenset[int], claim: Term) -> Obligation:
+    def _obligation(self, name: str, cells: frozenset[int], formula: Term) -> Obligation:
         keep_going()
         typed = [self._is_typed(cell) for cell in sorted(cells) if cell in self._state.values]
-        return Obligation(f"{SIMULATES} {name}", (*typed, f"(not {text_of(claim)})"))
+        return Obligation(f"{SIMULATES} {name}", (*typed, f"(not {text_of(formula)})"))
 
     def _of_start(self) -> Obligation:
         start, truth = self._encoding.system.start, self._model.truth
-        held, given = self._state.values, [z3.Or(truth(start.value), truth(start.fault))] if start else []
-        for ways in self._encoding.starts:
-            given.append(z3.Or(False, *(z3.And(True, *(equals(held[c], v) for c, v in way.items())) for way in ways)))
-        known = [z3.Bool(self._is_typed(cell)) for cell in self._state.values]
-        claim = z3.Implies(
-            z3.And(True, *given), z3.And([True, *known, *self._encoded.values(self._encoding.initial())])
+        values, given = self._state.values, [z3.Or(truth(start.value), truth(start.fault))] if start else []
+        for opts in self._encoding.starts:
+            given.append(z3.Or(False, *(z3.And(True, *(equals(values[c], v) for c, v in opt.items())) for opt in opts)))
+        typed = [z3.Bool(self._is_typed(cell)) for cell in self._state.values]
+        formula = z3.Implies(
+            z3.And(True, *given), z3.And([True, *typed, *self._encoded.values(self._encoding.initial())])
         )
-        return self._obligation("the initial states", frozenset(), claim)
+        return self._obligation("the initial states", frozenset(), formula)
 
     def _of_conditions(self) -> Iterator[Obligation]:
-        for k, (expr, found) in enumerate(self._encoding.conditions.items()):
-            claim = z3.Implies(self._model.truth(expr), self._encoded.truth(found))
-            yield self._obligation(f"condition {k}", cells_in([expr]), claim)
+        for k, (expr, encoded) in enumerate(self._encoding.conditions.items()):
+            formula = z3.Implies(self._model.truth(expr), self._encoded.truth(encoded))
+            yield self._obligation(f"condition {k}", cells_in([expr]), formula)
 
     def _of_instance(self, steps: list[Step]) -> Obligation:
         encoding, model, encoded = self._encoding, self._model.truth, self._encoded.truth
         instance, link = steps[0].instance, steps[0].link
-        guard, fault = model(instance.guard), model(instance.fault)
-        tight = [check for check in instance.checks if encoding.is_about_capacity(check)]
-        overflows = z3.Or([False] + [z3.And(model(c.path), model(c.guard), z3.Not(model(c.holds))) for c in tight])
+        guard, error = model(instance.guard), model(instance.fault)
+        checks = [check for check in instance.checks if encoding.is_about_capacity(check)]
+        overflows = z3.Or([False] + [z3.And(model(c.path), model(c.guard), z3.Not(model(c.holds))) for c in checks])
         queue = None if link is None else self._state.values[link]
-        claims = [] if queue is None else [z3.Or(queue.used[0], z3.Not(z3.Or(guard, fault)))]
+        conjuncts = [] if queue is None else [z3.Or(queue.used[0], z3.Not(z3.Or(guard, error)))]
         after = {cell: self._after(cell, expr, steps[0]) for cell, expr in instance.updates.items()}
         for step in steps:
             keep_going()
-            effects = [part for cell, of in after.items() for part in self._effect(step, cell, of)]
+            effects = [part for cell, value in after.items() for part in self._effect(step, cell, value)]
             taken = z3.Implies(z3.And(guard, encoded(encoding.fits(step))), z3.And(True, *effects))
-            goes_on = z3.And(encoded(step.guard) == guard, taken)
-            same = z3.And(encoded(step.there), z3.Or(overflows, encoded(step.fault), z3.And(z3.Not(fault), goes_on)))
+            # Unless a link overflows or the encoding reports an error, guards and effects must agree.
+            agrees = z3.And(encoded(step.guard) == guard, taken)
+            same = z3.And(encoded(step.there), z3.Or(overflows, encoded(step.fault), z3.And(z3.Not(error), agrees)))
             is_case = (
                 True if queue is None else z3.And(queue.used[0], queue.items[0] == step.head if queue.bits else True)
             )
-            claims.append(z3.Implies(is_case, same))
+            conjuncts.append(z3.Implies(is_case, same))
         read = [instance.guard, instance.fault, *instance.updates.values()]
         cells = cells_in(read) | instance.updates.keys() | {link or 0}
-        return self._obligation(steps[0].name.partition(" of message")[0], cells, z3.And(True, *claims))
+        return self._obligation(steps[0].name.partition(" of message")[0], cells, z3.And(True, *conjuncts))
 
     def _after(self, cell: int, expr: Expr, step: Step) -> Any:
-        """A cell after a step. Of a set: whether any one message is on it, and whether that is so in a new place.
+        """Return a cell after a step. For a set: whether any one message was on it, is on it, and is in a new slot.
 
-        A message keeps its place, but for a shift by one if the head is taken or doubled. So it is on the link no more
-        often than it was, unless it is sent; and once less if it is taken.
+        A message keeps its slot, except for a shift by one if the head is received or duplicated. So it has no more
+        copies than before unless it is sent, and one fewer if it is received.
         """
         value = self._model.value(expr)
         if cell not in self._encoding.alphabets:
@@ -176,9 +176,9 @@ class Simulation(dict[int, Any]):
         return self._holds(before, message), self._holds(value, message), self._holds(value, message, before, shift)
 
     def _holds(self, queue: Queue, message: Term, before: Queue | None = None, shift: int = 0) -> Term:
-        """That a queue holds a message; if there was one ``before``, in a place that was not its own there.
+        """State that ``queue`` holds ``message``; if ``before`` is given, in a slot that did not hold it there.
 
-        It is a function that is defined once: Z3's interface takes seconds to spell it out for each step.
+        The formula is defined once as an SMT function, because building it for each step takes seconds in Z3's API.
         """
         queues = [queue] if before is None else [queue, before]
         name = f"holds{queue.bits}x{queue.capacity}" + ("" if before is None else f"anew{shift + 1}")
@@ -190,55 +190,55 @@ class Simulation(dict[int, Any]):
                 return f"(and u{q}_{k} (= i{q}_{k} m))" if queue.bits else f"(and u{q}_{k} (= m #b0))"
 
             named = [("m", message)]
-            for q, one in enumerate(queues):
-                named += [(f"u{q}_{k}", term) for k, term in enumerate(one.used)]
-                named += [(f"i{q}_{k}", term) for k, term in enumerate(one.items)]
-            parameters = " ".join(f"({word} {sort_of(term)})" for word, term in named)
+            for q, fifo in enumerate(queues):
+                named += [(f"u{q}_{k}", term) for k, term in enumerate(fifo.used)]
+                named += [(f"i{q}_{k}", term) for k, term in enumerate(fifo.items)]
+            parameters = " ".join(f"({param} {sort_of(term)})" for param, term in named)
             cases = " ".join(f"(and {at(0, k)} (not {at(1, k + shift)}))" for k in range(queue.capacity))
             self._definitions.append(f"(define-fun {name} ({parameters}) Bool (or false {cases}))")
             self._functions[name] = z3.Function(name, *(term.sort() for _, term in named), z3.BoolSort())
-        return self._functions[name](message, *(term for one in queues for term in (*one.used, *one.items)))
+        return self._functions[name](message, *(term for fifo in queues for term in (*fifo.used, *fifo.items)))
 
     def _effect(self, step: Step, cell: int, after: Any) -> list[Term]:
-        """That a step of the encoding leaves a cell as the model does."""
+        """State that the encoded step updates ``cell`` as the model does."""
         encoding, value = self._encoding, self._encoded.value
         variables = encoding.variables_of(cell)
         if cell in encoding.alphabets:
-            (was, there, is_new), message, width = after, self._message[cell], self._bits(cell)
-            for one in variables:
-                was = z3.If(message == one.index, value(step.updates[one]), was) if one in step.updates else was
+            (was, is_present, is_new), message, width = after, self._message[cell], self._bits(cell)
+            for var in variables:
+                was = z3.If(message == var.index, value(step.updates[var]), was) if var in step.updates else was
             sent = [
                 z3.And(value(when), message == numbers.rebase(value(m), 0, width))
                 for when, m in step.sends.get(cell, ())
             ]
-            return [there == was, z3.Implies(is_new, z3.Or(False, *sent))]
-        found = []
-        for one in variables:
-            real, new = after, value(step.updates.get(one, one.expr))
+            return [is_present == was, z3.Implies(is_new, z3.Or(False, *sent))]
+        equalities = []
+        for var in variables:
+            real, new = after, value(step.updates.get(var, var.expr))
             if isinstance(after, Queue):
                 real = (
-                    after.used[one.index] if one.role is Role.USED else Number(after.items[one.index], 0, one.expr.high)
+                    after.used[var.index] if var.role is Role.USED else Number(after.items[var.index], 0, var.expr.high)
                 )
-            found.append(numbers.equal(real, new) if isinstance(real, Number) else real == new)
-        return found
+            equalities.append(numbers.equal(real, new) if isinstance(real, Number) else real == new)
+        return equalities
 
 
 def leaves_invariant(encoding: Encoding, invariant: Diagram) -> str:
-    """The step by which a random run of the model's own Python leaves an invariant; empty if none does."""
-    system, chance = encoding.system, random.Random(0)
+    """Name a step by which a random run of the interpreter leaves ``invariant``. The name is empty if none does."""
+    system, rng = encoding.system, random.Random(0)
     interpreter, rules = Interpreter(system.model), {rule.name: rule for rule in system.model.rules}
     starts = [state for state, _ in zip(system.model.initial_states(), range(100), strict=False)]
-    left = RANDOM_STEPS if starts else 0
-    while left > 0:
-        state, name = chance.choice(starts), "the start"
+    budget = RANDOM_STEPS if starts else 0
+    while budget > 0:
+        state, name = rng.choice(starts), "the start"
         for _ in range(LONGEST_RUN):
             keep_going()
-            left -= 1
+            budget -= 1
             if not _contains(encoding, invariant, system.encode(state)):
                 return name
             steps = list(interpreter.steps(state))
-            steps.sort(key=lambda step: chance.random() * (10 if rules[step.rule].kind is RuleKind.FAULT else 1))
-            taken = next((one for step in steps if (one := interpreter.perform(state, step)) is not None), None)
+            steps.sort(key=lambda step: rng.random() * (10 if rules[step.rule].kind is RuleKind.FAULT else 1))
+            taken = next((outcome for step in steps if (outcome := interpreter.perform(state, step)) is not None), None)
             if taken is None or taken.state is None:
                 break
             state, name = taken.state, str(taken.step)
@@ -246,12 +246,12 @@ def leaves_invariant(encoding: Encoding, invariant: Diagram) -> str:
 
 
 def _contains(encoding: Encoding, states: Diagram, cells: tuple[Any, ...]) -> bool:
-    if any(not set(cells[link]) <= set(known) for link, known in encoding.alphabets.items()):
+    if any(not set(cells[link]) <= set(alphabet) for link, alphabet in encoding.alphabets.items()):
         return False
-    held = (encoding.values(cell, cells[cell]).items() for cell in encoding.system.variable_cells)
-    values = {one.name: value - one.expr.low for pairs in held for one, value in pairs}
-    at = states.root
-    while at > 1:
-        name, k, high, low = states.nodes[at - 2]
-        at = high if values[name] >> k & 1 else low
-    return bool(at)
+    assignments = (encoding.values(cell, cells[cell]).items() for cell in encoding.system.variable_cells)
+    values = {var.name: value - var.expr.low for pairs in assignments for var, value in pairs}
+    node = states.root
+    while node > 1:
+        name, k, high, low = states.nodes[node - 2]
+        node = high if values[name] >> k & 1 else low
+    return bool(node)

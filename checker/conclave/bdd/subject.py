@@ -1,4 +1,4 @@
-"""What is to be proved: the properties of a model as claims about a compiled system, for one kind of encoding."""
+"""The subject of a proof: a compiled system and its negated properties, for one kind of encoding."""
 
 from __future__ import annotations
 
@@ -21,17 +21,18 @@ from conclave.language.sizes import open_sizes, resized
 from conclave.runs.real_numbers import that_counts_on
 
 LEAST_ROOM = 15
-"""Counters that are plain numbers may grow so far at least."""
+"""Minimum limit for counters that are encoded as plain integers."""
 SLOTS = 8
-"""A link without a capacity is compiled with so many slots, by which a loop over it shows."""
+"""Number of slots with which a link without a capacity is compiled, so that loops over it can be detected."""
 
 
 @dataclass(frozen=True)
 class Subject:
-    """A system, and by name the claims that can be made of it; ``refused``: why not of others.
+    """A compiled system and its supported properties by name. ``refused`` has the reasons for the others.
 
-    has_sets: whether its links are taken for sets. room: if its counters are plain numbers, the largest; it is the
-    model only as long as none grows beyond that. open_links: those that the author has given no capacity.
+    ``has_sets``: whether links are abstracted to sets.
+    ``counter_limit``: the largest value of plain counters, if used. The system is faithful only while none exceeds it.
+    ``open_links``: the links without a declared capacity.
     """
 
     system: TransitionSystem
@@ -43,59 +44,58 @@ class Subject:
 
     @property
     def may_overflow(self) -> bool:
-        """Whether the encoding passes over a model error: a full link."""
+        """Whether the encoding ignores a possible model error: a full link."""
         return self.has_sets and not self.open_links.issuperset(links_of(self.system))
 
     def demand_any_capacity(self, encoding: Encoding) -> None:
-        """Raise ``Unsupported`` if what was translated depends on the slots that an open link was compiled with."""
+        """Raise ``Unsupported`` if the translation depends on the number of slots of an open link."""
         roots = [*encoding.conditions.values()]
         for step in (*encoding.steps, *encoding.horizon):
             sent = (part for entries in step.sends.values() for entry in entries for part in entry)
             roots += [step.guard, step.fault, *step.updates.values(), *sent]
-        for one in encoding.variables.read_by(roots) if self.open_links else ():
-            is_loop = one.role is Role.AT_LEAST and one.index == SLOTS - 1
-            if one.cell in self.open_links and (is_loop or one.role in (Role.PEEK, Role.LENGTH)):
+        for variable in encoding.variables.read_by(roots) if self.open_links else ():
+            is_loop = variable.role is Role.AT_LEAST and variable.index == SLOTS - 1
+            if variable.cell in self.open_links and (is_loop or variable.role in (Role.PEEK, Role.LENGTH)):
                 raise Unsupported(COUNTS)
 
 
 def room_for(model: Model) -> int:
-    """How far the counters of a model may grow if they are plain numbers."""
     return max(LEAST_ROOM, *(2 * kind.spread + 1 for kind in kinds_of(model)))
 
 
 def subject_of(
-    model: Model, states: Sequence[Property], runs: Mapping[str, Formula], has_sets: bool, room: int | None
+    model: Model, states: Sequence[Property], runs: Mapping[str, Formula], has_sets: bool, counter_limit: int | None
 ) -> Subject:
-    """Compile a model and its properties, whose predicates are resolved. Raises ``Unsupported``."""
+    """Compile a model and its properties, whose predicates must be resolved. Raises ``Unsupported``."""
     networks = [size.name for size in open_sizes(model) if has_sets and size.name in model.networks]
-    if room is not None:
-        model = that_counts_on(model, room)
+    if counter_limit is not None:
+        model = that_counts_on(model, counter_limit)
     if networks:
         model = resized(model, dict.fromkeys(networks, SLOTS))
     terms = _OpenLinkTerms(_cells_of(model, networks))
     states = [prop for prop in states if prop.is_plain or not has_sets]  # others are not proved, and may read slots
     system = compile_model(model, states, terms)
-    claims = {one.name: about_states(of, one.scope) for one, of in zip(states, system.predicates, strict=True)}
+    properties = {p.name: about_states(pred, p.scope) for p, pred in zip(states, system.predicates, strict=True)}
     refused = {}
-    for name, claim in runs.items():
+    for name, formula in runs.items():
         try:
-            claims[name] = about_runs(system, name, claim)
-        except Unsupported as problem:
-            refused[name] = str(problem)
+            properties[name] = about_runs(system, name, formula)
+        except Unsupported as error:
+            refused[name] = str(error)
     links = frozenset(link for link in links_of(system) if system.cells[link].variable in networks)
     if terms.is_indexed:
         raise Unsupported(COUNTS)
     filled = (check.room_in for step in system.instances for check in step.checks if check.room_in is not None)
     if links and any(terms.is_open(queue) and _refills(queue) for queue in filled):
         raise Unsupported(f"a step empties a link without a capacity, and sends more than {SLOTS} messages on it")
-    return Subject(system, claims, refused, has_sets, room, links)
+    return Subject(system, properties, refused, has_sets, counter_limit, links)
 
 
 class _OpenLinkTerms(Terms):
     """Builds expressions in which the links of some networks have no capacity.
 
-    Their lengths have no bound that could decide a comparison. They still have ``SLOTS`` slots, which stand for all
-    messages only in a quantifier; ``is_indexed`` records whether anything else has read a slot behind the head.
+    Their lengths have no upper bound that could decide a comparison. They still have ``SLOTS`` slots, which represent
+    all messages only inside a quantifier. ``is_indexed`` records whether other code has read a slot behind the head.
     """
 
     def __init__(self, cells: set[int | None]) -> None:
@@ -104,7 +104,7 @@ class _OpenLinkTerms(Terms):
         self._is_open_by_queue: dict[Expr, bool] = {}
 
     def is_open(self, queue: Expr) -> bool:
-        """Whether a queue is made from a link without a capacity."""
+        """Return whether ``queue`` is built from a link without a capacity."""
         if not self._cells:
             return False
         if queue not in self._is_open_by_queue:
@@ -128,16 +128,16 @@ class _OpenLinkTerms(Terms):
 
 
 def _cells_of(model: Model, names: Container[str]) -> set[int | None]:
-    """The cells of some variables: the compiler numbers the leaves of all variables in their order."""
+    """Return the cells of the named variables. The compiler numbers the leaves of all variables in order."""
     owners = (name for name, declared in model.variables.items() for _ in declared.leaves)
     return {cell for cell, name in enumerate(owners) if name in names}
 
 
 def _refills(queue: Expr) -> bool:
-    """Whether a step may have emptied a link and then filled all its slots: sets would miss a further message."""
+    """Return whether a step may empty a link and refill all its slots, so that sets would miss a further message."""
     lengths: dict[Expr, int] = {}
     for part in sorted(spine(queue), key=lambda part: part.number):  # arguments come first
-        known = [lengths[arg] for arg in part.args if arg in lengths]
-        if known or part.op is Op.FIFO_EMPTY:
-            lengths[part] = max(known, default=0) + (part.op in (Op.PUSH, Op.PREPEND))
+        inner = [lengths[arg] for arg in part.args if arg in lengths]
+        if inner or part.op is Op.FIFO_EMPTY:
+            lengths[part] = max(inner, default=0) + (part.op in (Op.PUSH, Op.PREPEND))
     return lengths.get(queue, 0) >= SLOTS

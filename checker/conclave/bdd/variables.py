@@ -1,4 +1,4 @@
-"""The scalar variables of an encoding, and what each means in a state of the model."""
+"""The scalar variables of an encoding, and their meaning in a state of the model."""
 
 from __future__ import annotations
 
@@ -11,29 +11,27 @@ from conclave.language.types import FifoLeaf
 
 
 class Unsupported(Exception):
-    """An encoding cannot express the model, or a property; the message says what."""
+    """The encoding cannot express the model or a property. The message names the construct."""
 
 
 class Role(Enum):
-    """What a variable says."""
-
     SCALAR = "scalar"
     USED = "used"  # whether a slot of a queue holds an element
     ITEM = "item"  # the element in a slot, or 0
     HAS = "has"  # whether a message is on a link
-    # Inputs stand for what a set does not tell of its link. They are no part of a state.
-    STAYS = "stays"  # whether the head of a link is on it once more
-    AT_LEAST = "at least"  # whether a link holds so many messages
+    # Inputs resolve what the set abstraction leaves unknown about a link. They are not part of the state.
+    STAYS = "stays"  # whether the link holds another copy of its head
+    AT_LEAST = "at least"  # whether the link holds at least ``index`` messages
     LENGTH = "length"
-    PEEK = "peek"  # the message at some place
+    PEEK = "peek"  # the message at some position
 
 
 @dataclass(frozen=True, eq=False)
 class Variable:
-    """A scalar that belongs to a cell of the model.
+    """A scalar variable that belongs to a cell of the model.
 
-    index: the slot, the packed message, or the number of messages. about: for an input, the expression of the model
-    that it describes.
+    ``index``: the slot, the packed message, or the number of messages.
+    ``source``: for an input, the expression of the model that it describes.
     """
 
     name: str
@@ -45,17 +43,16 @@ class Variable:
 
     @property
     def width(self) -> int:
-        """Bits of its distance from its lowest value."""
+        """The number of bits of its offset from its lowest value."""
         return (self.expr.high - self.expr.low).bit_length()
 
     @property
     def is_input(self) -> bool:
-        """Whether it is no part of a state."""
         return self.about is not None
 
 
 class Variables:
-    """Makes each variable once. Their expressions are cells, numbered in the order in which they were asked for."""
+    """Interns variables. Their expressions are cells, numbered in order of creation."""
 
     def __init__(self, system: TransitionSystem, terms: Terms) -> None:
         self._system, self._terms = system, terms
@@ -66,7 +63,7 @@ class Variables:
         return self._numbered[number]
 
     def of(self, role: Role, cell: int, index: int = 0, about: Expr | None = None) -> Variable:
-        """The variable with this meaning."""
+        """Return the variable with this meaning, creating it on first use."""
         key = (role, cell, index, about)
         if key not in self._known:
             number, name = len(self._numbered), self._system.cells[cell].name
@@ -86,5 +83,5 @@ class Variables:
         return (0, (1 << cell.leaf.bits) - 1, Kind.INT) if role in (Role.ITEM, Role.PEEK) else (0, 1, Kind.BOOL)
 
     def read_by(self, roots: list[Expr]) -> list[Variable]:
-        """The variables in expressions, in the order of their numbers."""
+        """Return the variables in ``roots``, ordered by number."""
         return [self._numbered[number] for number in sorted(cells_in(roots))]

@@ -1,1 +1,6 @@
-"""Properties proved for every number of nodes: rules are formulas about an unknown n, and no step breaks the lemmas."""
+"""Parameterized verification: proofs that hold for every number of nodes, in the style of Ivy and mypyvy.
+
+``translation/`` turns the rules into first-order formulas over a symbolic n, ``invariants/`` finds inductive
+invariants, ``termination/`` checks ranking functions, and ``validation/`` compares the formulas with the compiled
+model. Start reading at ``prover.py``.
+"""

@@ -1,8 +1,8 @@
-"""Certificates: a proof for every number of nodes as an SMT-LIB 2 script that any solver can check.
+"""Certificates of parameterized proofs: SMT-LIB 2 scripts that any solver can check.
 
-Only the lemmas are taken from a certificate, as formulas. The script that they belong to is written anew from the
-model; this is what solvers are asked, and a certificate of the same ``TRANSLATION`` has to be the same, word by word.
-What is shown of a lemma is the very formula that is assumed elsewhere.
+Only the lemmas of a certificate are read. The script is regenerated from them and the model, and solvers check the
+regenerated script. A certificate with the current ``TRANSLATION`` must match it token by token. The formula that is
+proved for a lemma is exactly the one that is assumed elsewhere.
 """
 
 from __future__ import annotations
@@ -30,15 +30,15 @@ from conclave.smt.smtlib import NotSmtLib, commands, defined_name, symbol, words
 
 TITLE = "; Conclave certificate, form 3: lemmas for every number of nodes"
 SECOND = "; Conclave certificate, form 2: lemmas for every number of nodes"
-"""Of certificates whose variables have other names. Their lemmas are read, and what is asked is written anew."""
+"""Title of certificates with other variable names. Their lemmas are read, and their obligations regenerated."""
 ENDING = "; Conclave certificate, form 4: why runs end, for every number of nodes"
-"""Of certificates about runs: the measures are those of the model, and no formula is the property."""
+"""Title of termination certificates. The measures come from the model, and no formula stands for the property."""
 
 TRANSLATION = "(set-info :source |Conclave, translation 2|)"
-"""Changes whenever the formulas of a model do. Of a certificate without it, the lemmas alone are read."""
+"""Version of the translation; it changes whenever the formulas do. Without it, only the lemmas are read."""
 
 PROPERTY = "property"
-"""What a certificate calls the property, if it is one of states."""
+"""The name of a state property inside its certificate."""
 
 
 OPERATORS = frozenset({
@@ -48,31 +48,31 @@ OPERATORS = frozenset({
     z3.Z3_OP_ADD, z3.Z3_OP_SUB, z3.Z3_OP_UMINUS, z3.Z3_OP_MUL, z3.Z3_OP_IDIV, z3.Z3_OP_MOD,
     z3.Z3_OP_SELECT, z3.Z3_OP_STORE, z3.Z3_OP_CONST_ARRAY, z3.Z3_OP_DT_CONSTRUCTOR,
 })  # fmt: skip
-"""Besides ``forall``, ``exists``, ``let``, and the functions of the model."""
+"""Operators that a lemma may use, besides ``forall``, ``exists``, ``let`` and the model's functions."""
 
 
 @dataclass(frozen=True)
 class Statement:
-    """The property or a lemma as one formula, whose variables have names that nothing else has."""
+    """The property or a lemma as a closed formula whose bound variables have unique names."""
 
     formula: Term
 
     def broken_after(self, step: Step) -> list[Term]:
-        """That it is false after a step, although it was true before. Its variables stand for values that show it."""
+        """Return formulas stating that ``step`` falsifies the formula, with its variables as Skolem constants."""
         body = opened(self.formula)[1] if _is_general(self.formula) else self.formula
         return [*(() if step.is_first else (body,)), z3.Not(step.after(body))]
 
 
 def certificate(rules: Rules, proof: Proof, origin: Origin) -> str:
-    """The text of a certificate that the first formula of a proof is true of all states."""
+    """Return a certificate that the first formula of ``proof`` is an invariant."""
     return _text(TITLE, origin, rules, next(iter(proof)), proof, ())
 
 
 def certificate_of_runs(
-    rules: Rules, answers: Sequence[tuple[Question, Sequence[Lemma]]], proof: Proof, origin: Origin
+    rules: Rules, results: Sequence[tuple[Question, Sequence[Lemma]]], proof: Proof, origin: Origin
 ) -> str:
-    """The text of a certificate that runs end as they should: for each question the lemmas that answer it."""
-    return _text(ENDING, origin, rules, None, proof, answers)
+    """Return a termination certificate. ``results`` pairs each condition with the lemmas that prove it."""
+    return _text(ENDING, origin, rules, None, proof, results)
 
 
 def _text(
@@ -81,18 +81,18 @@ def _text(
     rules: Rules,
     goal: Lemma | None,
     proof: Proof,
-    answers: Sequence[tuple[Question, Sequence[Lemma]]],
+    results: Sequence[tuple[Question, Sequence[Lemma]]],
 ) -> str:
-    names = {one: f"lemma {k}" for k, one in enumerate((one for one in proof if one is not goal), 1)}
+    names = {lemma: f"lemma {k}" for k, lemma in enumerate((lemma for lemma in proof if lemma is not goal), 1)}
     try:
-        said = {name: _read(rules, one.everywhere.sexpr(), k) for k, (one, name) in enumerate(names.items(), 1)}
+        formulas = {name: _read(rules, lemma.everywhere.sexpr(), k) for k, (lemma, name) in enumerate(names.items(), 1)}
     except z3.Z3Exception:
         raise NotSmtLib("a lemma speaks of a number that formulas do not know exactly") from None
     if goal is not None:
-        names[goal], said = PROPERTY, {PROPERTY: statement(goal.everywhere, 0), **said}
-    known = [*(lemmas for _, lemmas in answers), *(lemmas for steps in proof.values() for lemmas in steps.values())]
-    used = [[names[one] for one in lemmas] for lemmas in known]
-    return _script(rules, said, used, [one for one, _ in answers]).text(header(title, origin))
+        names[goal], formulas = PROPERTY, {PROPERTY: statement(goal.everywhere, 0), **formulas}
+    cores = [*(lemmas for _, lemmas in results), *(lemmas for steps in proof.values() for lemmas in steps.values())]
+    used = [[names[lemma] for lemma in lemmas] for lemmas in cores]
+    return _script(rules, formulas, used, [condition for condition, _ in results]).text(header(title, origin))
 
 
 @certificate_check
@@ -101,39 +101,39 @@ def verify(
     rules: Rules,
     goal: Lemma | None,
     limits: Limits,
-    asked: Sequence[Question] = (),
+    extra: Sequence[Question] = (),
     validate: Callable[[Sequence[Lemma]], object] = lambda _: None,
 ) -> str:
     """Check a certificate against the model and the property that it names.
 
-    goal: a property of states; None for one of runs, of which ``asked`` has to be shown. validate: compares the
-    formulas with the model, given the lemmas.
+    ``goal``: the state property, or None for a temporal property, whose conditions are ``extra``.
+    ``validate``: runs translation validation, given the lemmas.
     """
-    stored, stored_words = ProofScript.read(text), _words(text)
+    stored, stored_tokens = ProofScript.read(text), _words(text)
     lemmas = [
         command.partition(" Bool\n")[2][:-1] for keyword, command in commands(text) if _is_lemma(keyword, command)
     ]
-    said = {} if goal is None else {PROPERTY: statement(goal.everywhere, 0)}
-    said |= {f"lemma {k + 1}": _read(rules, one, k + 1) for k, one in enumerate(lemmas)}
-    names = {symbol(name): name for name in said}
+    formulas = {} if goal is None else {PROPERTY: statement(goal.everywhere, 0)}
+    formulas |= {f"lemma {k + 1}": _read(rules, source, k + 1) for k, source in enumerate(lemmas)}
+    names = {symbol(name): name for name in formulas}
     used = [[names[part] for part in obligation.parts if part in names] for obligation in stored.obligations]
-    is_current = words(TRANSLATION) in stored_words
-    if not is_current:  # the questions may be others, or in another order
+    is_current = words(TRANSLATION) in stored_tokens
+    if not is_current:  # the obligations may differ, or be in another order
         assumed = defaultdict[str, dict[str, None]](dict)
         for obligation, lemma_names in zip(stored.obligations, used, strict=True):
             assumed[obligation.name] |= dict.fromkeys(lemma_names)
-        used = [[*(assumed[echoed(question.name)] or said)] for question in _questions(rules, said, asked)]
-    demanded = _script(rules, said, used, asked)
-    if is_current and _words(demanded.text()) != stored_words:
+        used = [[*(assumed[echoed(vc.name)] or formulas)] for vc in _questions(rules, formulas, extra)]
+    expected = _script(rules, formulas, used, extra)
+    if is_current and _words(expected.text()) != stored_tokens:
         raise Refused("it says or asks other things than the model demands")
     with until(limits):
-        cores = [_unsat_core(demanded.preamble, obligation) for obligation in demanded.obligations]
+        cores = [_unsat_core(expected.preamble, obligation) for obligation in expected.obligations]
         try:
-            validate([Lemma((), one.formula) for one in said.values()])
-        except NotValidated as problem:
-            raise Refused(f"the formulas are not known to be what the model does: {problem}") from None
-    anew = "" if is_current else "; an earlier version wrote the file, so only its lemmas were read"
-    return ProofScript(demanded.preamble, cores).check_with_cvc5(limits, QUANTIFIERS) + anew
+            validate([Lemma((), lemma.formula) for lemma in formulas.values()])
+        except NotValidated as error:
+            raise Refused(f"the formulas are not known to be what the model does: {error}") from None
+    note = "" if is_current else "; an earlier version wrote the file, so only its lemmas were read"
+    return ProofScript(expected.preamble, cores).check_with_cvc5(limits, QUANTIFIERS) + note
 
 
 def _words(text: str) -> list[list[str]]:
@@ -141,9 +141,9 @@ def _words(text: str) -> list[list[str]]:
 
 
 def _unsat_core(preamble: Sequence[str], obligation: Obligation) -> Obligation:
-    """The formulas of an obligation that Z3 needs to prove it. Raises ``Refused`` if Z3 finds no proof.
+    """Reduce an obligation to Z3's unsat core. Raises ``Refused`` if Z3 finds no proof.
 
-    cvc5 gets no more than these, since irrelevant facts lead it astray sooner than Z3.
+    cvc5 gets only the core, because irrelevant facts slow it down more than Z3.
     """
     parts = {f"part {k}": part for k, part in enumerate(obligation.parts)}
     tracked = [f"(declare-const |{name}| Bool)\n(assert (=> |{name}| {part}))" for name, part in parts.items()]
@@ -156,19 +156,19 @@ def _unsat_core(preamble: Sequence[str], obligation: Obligation) -> Obligation:
 
 
 def statement(formula: Term, number: int) -> Statement:
-    """A formula with names of their own for all variables that it binds."""
+    """Give every bound variable of ``formula`` a unique name."""
     numbers = count(1)
 
-    def renamed(one: Term) -> Term:
-        if not z3.is_quantifier(one):
-            parts = [renamed(part) for part in one.children()]
-            return one.decl()(*parts) if parts else one
-        names = [z3.Const(f"v{number}.{next(numbers)}", one.var_sort(k)) for k in range(one.num_vars())]
-        terms = [z3.substitute_vars(part, *reversed(names)) for part in (one.body(), *_patterns(one))]
+    def rename(term: Term) -> Term:
+        if not z3.is_quantifier(term):
+            parts = [rename(part) for part in term.children()]
+            return term.decl()(*parts) if parts else term
+        names = [z3.Const(f"v{number}.{next(numbers)}", term.var_sort(k)) for k in range(term.num_vars())]
+        terms = [z3.substitute_vars(part, *reversed(names)) for part in (term.body(), *_patterns(term))]
         patterns = [z3.MultiPattern(*part.children()) for part in terms[1:]]
-        return (z3.ForAll if one.is_forall() else z3.Exists)(names, renamed(terms[0]), patterns=patterns)
+        return (z3.ForAll if term.is_forall() else z3.Exists)(names, rename(terms[0]), patterns=patterns)
 
-    return Statement(renamed(formula))
+    return Statement(rename(formula))
 
 
 def _patterns(quantifier: Term) -> list[Term]:
@@ -184,53 +184,53 @@ def _is_lemma(name: str, command: str) -> bool:
 
 
 def _script(
-    rules: Rules, said: Mapping[str, Statement], used: Sequence[Sequence[str]], asked: Sequence[Question]
+    rules: Rules, lemmas: Mapping[str, Statement], used: Sequence[Sequence[str]], extra: Sequence[Question]
 ) -> ProofScript:
-    """What is to be shown of the property and its lemmas: each question must be answered by ``unsat``.
+    """Build the script for the property and its lemmas. Every obligation must be ``unsat``.
 
-    used: for each question the names of those that are taken for true, before the step if there is one. asked: what
-    has to be shown besides. There, bound variables have names by their place: Z3 may exchange those of equal formulas.
+    ``used``: for each obligation, the names of the lemmas that are assumed (in the pre-state, if there is a step).
+    ``extra``: further conditions. Their bound variables are named by position, because Z3 may swap the variable names
+        of equal formulas.
     """
-    every = _questions(rules, said, asked)
-    if asked:
-        every = [replace(one, formulas=[statement(part, 0).formula for part in one.formulas]) for one in every]
-    axioms = [statement(one, 0).formula for one in rules.axioms] if asked else rules.axioms
-    everything = [formula for one in every for formula in one.formulas]
-    declarations = _declarations([*rules.axioms, *(one.formula for one in said.values()), *everything])
-    definitions = [f"(define-fun {symbol(name)} () Bool\n{lemma.formula.sexpr()})" for name, lemma in said.items()]
-    at_first = {f"{rules.initially.name} keeps: {name}" for name in said}
+    conditions = _questions(rules, lemmas, extra)
+    if extra:
+        conditions = [replace(vc, formulas=[statement(part, 0).formula for part in vc.formulas]) for vc in conditions]
+    axioms = [statement(axiom, 0).formula for axiom in rules.axioms] if extra else rules.axioms
+    all_formulas = [formula for vc in conditions for formula in vc.formulas]
+    declarations = _declarations([*rules.axioms, *(lemma.formula for lemma in lemmas.values()), *all_formulas])
+    definitions = [f"(define-fun {symbol(name)} () Bool\n{lemma.formula.sexpr()})" for name, lemma in lemmas.items()]
+    initiation = {f"{rules.initially.name} keeps: {name}" for name in lemmas}
     obligations = []
-    for question, known in zip(every, chain(used, repeat(())), strict=False):
-        assumed = () if question.name in at_first else map(symbol, known)
-        formulas = (formula.sexpr() for formula in (*axioms, *question.formulas))
-        obligations.append(Obligation(question.name, (*assumed, *formulas)))
+    for condition, premises in zip(conditions, chain(used, repeat(())), strict=False):
+        assumed = () if condition.name in initiation else map(symbol, premises)
+        formulas = (formula.sexpr() for formula in (*axioms, *condition.formulas))
+        obligations.append(Obligation(condition.name, (*assumed, *formulas)))
     return ProofScript(["(set-logic ALL)", TRANSLATION, *declarations, *definitions], obligations)
 
 
-def _questions(rules: Rules, said: Mapping[str, Statement], asked: Sequence[Question]) -> list[Question]:
-    every = list(asked)
-    for name, lemma in said.items():
+def _questions(rules: Rules, lemmas: Mapping[str, Statement], extra: Sequence[Question]) -> list[Question]:
+    conditions = list(extra)
+    for name, lemma in lemmas.items():
         for step in (rules.initially, *rules.steps):
-            every.append(Question(f"{step.name} keeps: {name}", "", [step.guard, *lemma.broken_after(step)]))
-    return every
+            conditions.append(Question(f"{step.name} keeps: {name}", "", [step.guard, *lemma.broken_after(step)]))
+    return conditions
 
 
 def _declarations(formulas: Sequence[Term]) -> list[str]:
-    """The declarations of all that formulas speak of."""
     solver = z3.Solver()
     solver.add(*formulas)
     return [part for name, part in commands(solver.to_smt2()) if name.startswith("declare-")]
 
 
 def _read(rules: Rules, text: str, number: int) -> Statement:
-    """The lemma that a text says, about nothing but what the model knows."""
-    symbols = [one.decl() for one in within(z3.And(rules.axioms)) if z3.is_app(one)]
-    known = {one.name(): one for one in symbols if one.kind() == z3.Z3_OP_UNINTERPRETED}
-    known |= {leaf.name: leaf.function for leaf in rules.leaves.values()}
+    """Parse a lemma that may mention only the model's vocabulary."""
+    symbols = [term.decl() for term in within(z3.And(rules.axioms)) if z3.is_app(term)]
+    functions = {decl.name(): decl for decl in symbols if decl.kind() == z3.Z3_OP_UNINTERPRETED}
+    functions |= {leaf.name: leaf.function for leaf in rules.leaves.values()}
     kinds = (kind.sort for leaf in rules.leaves.values() for kind in (*leaf.keys, leaf.value))
     kinds = (sort.domain() if sort.kind() == z3.Z3_ARRAY_SORT else sort for sort in kinds)
     sorts = {sort.name(): sort for sort in kinds if sort.kind() == z3.Z3_DATATYPE_SORT}
-    return statement(admitted(text, known, sorts), number)
+    return statement(admitted(text, functions, sorts), number)
 
 
 # The forms of SMT-LIB that a lemma of a certificate may have. A step is applied to a lemma by replacing each
@@ -239,29 +239,29 @@ def _read(rules: Rules, text: str, number: int) -> Statement:
 
 
 def admitted(text: str, functions: Mapping[str, Any], enums: Mapping[str, Any]) -> Term:
-    """The formula that a text says of some functions and sorts. Raises ``NotSmtLib`` or ``Z3Exception``."""
+    """Parse one formula over the given functions and sorts. Raises ``NotSmtLib`` or ``Z3Exception``."""
     script = f"(assert {text}\n)"
     if len(list(commands(script))) != 1:
         raise NotSmtLib("a lemma is no single formula")
-    found = list(z3.parse_smt2_string(script, sorts=enums, decls=functions))
-    if len(found) != 1:
+    parsed = list(z3.parse_smt2_string(script, sorts=enums, decls=functions))
+    if len(parsed) != 1:
         raise NotSmtLib("a lemma is no single formula")
-    _check(found[0], functions, enums.values())
-    return found[0]
+    _check(parsed[0], functions, enums.values())
+    return parsed[0]
 
 
 def _check(formula: Term, functions: Mapping[str, Any], enums: Collection[Any]) -> None:
-    for one in within(formula):
-        sorts = [one.sort()]
-        if z3.is_quantifier(one):
-            if one.is_lambda():
+    for subterm in within(formula):
+        sorts = [subterm.sort()]
+        if z3.is_quantifier(subterm):
+            if subterm.is_lambda():
                 raise _not_admitted("lambda")
-            sorts += [one.var_sort(k) for k in range(one.num_vars())]
-            for term in (part for k in range(one.num_patterns()) for part in one.pattern(k).children()):
+            sorts += [subterm.var_sort(k) for k in range(subterm.num_vars())]
+            for term in (part for k in range(subterm.num_patterns()) for part in subterm.pattern(k).children()):
                 _check(term, functions, enums)
-        elif z3.is_app(one):
-            name, operator = one.decl().name(), one.decl().kind()
-            if operator == z3.Z3_OP_UNINTERPRETED and not (name in functions and functions[name].eq(one.decl())):
+        elif z3.is_app(subterm):
+            name, operator = subterm.decl().name(), subterm.decl().kind()
+            if operator == z3.Z3_OP_UNINTERPRETED and not (name in functions and functions[name].eq(subterm.decl())):
                 raise NotSmtLib(f"the model does not say what {name} is")
             if operator != z3.Z3_OP_UNINTERPRETED and operator not in OPERATORS:
                 raise _not_admitted(name)

@@ -23,7 +23,7 @@ def are_same(one: Term, other: Term) -> bool:
     return bool(solver.check() == z3.unsat)
 
 
-def test_few_values_are_written_out() -> None:
+def test_small_quantifiers_are_expanded() -> None:
     some = z3.Exists([D], z3.And(DIGIT.holds(D), HEARD(D) > D))
     every = z3.ForAll([D, E], z3.Implies(z3.And(DIGIT.holds(D), DIGIT.holds(E)), HEARD(D) != E))
     for formula in (some, z3.Not(some), every, z3.Or(every, z3.Not(some))):
@@ -32,7 +32,7 @@ def test_few_values_are_written_out() -> None:
         assert are_same(formula, found)
 
 
-def test_a_variable_that_something_tells_is_replaced() -> None:
+def test_a_variable_with_a_defining_term_is_replaced() -> None:
     formula = z3.Exists([D], z3.And(DIGIT.holds(D), HEARD(K) == D, SENT(K, D)))
     found = written_out(formula, KINDS)
     assert "sent(k, heard(k))" in str(found)

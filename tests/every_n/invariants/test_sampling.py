@@ -71,7 +71,7 @@ def test_a_model_in_which_no_step_is_enabled() -> None:
 
 
 @pytest.mark.parametrize("name", [*SAMPLES, "ring"])
-def test_initial_states_are_drawn_from_those_of_the_model(name: str, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_random_initial_states_belong_to_the_model(name: str, monkeypatch: pytest.MonkeyPatch) -> None:
     system = compile_model({**SAMPLES, **MODELS}[name])
     batches, every = Batches(system), set(system.initial_states())
     assert {batches.cells(row) for row in Sample(batches, 0, Limits()).rows} >= every

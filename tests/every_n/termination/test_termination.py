@@ -41,7 +41,7 @@ def test_elections_end_with_a_leader(of: type[Model]) -> None:
 
 
 @pytest.mark.full
-def test_news_of_the_leader_do_not_keep_an_election_from_its_end() -> None:
+def test_leader_announcements_do_not_prevent_termination() -> None:
     proof_of(ChangRoberts(announcement=True), "termination")
     with pytest.raises(NotShown):
         proof_of(endless.SwallowsAll(announcement=True), "termination")
@@ -62,7 +62,7 @@ def test_elections_with_a_mistake_are_not_proved(of: type[Model]) -> None:
 
 
 @pytest.mark.parametrize(("of", "why"), endless.SMALL.items())
-def test_what_goes_on_forever_or_ends_badly_is_not_proved(of: type[Model], why: str) -> None:
+def test_infinite_runs_and_bad_ends_are_not_proved(of: type[Model], why: str) -> None:
     with pytest.raises(NotShown, match=why):
         proof_of(of())
 
@@ -93,7 +93,7 @@ class Optional(endless.Ends):
         return i == 0 and self.is_done[i]
 
 
-def test_states_are_quiescent_only_when_nobody_can_do_anything() -> None:
+def test_states_are_quiescent_only_when_no_node_has_a_step() -> None:
     proof_of(Optional(), "agreement")
     with pytest.raises(NotShown, match="a run may end"):
         proof_of(Optional())
@@ -115,7 +115,7 @@ def test_any_message_may_be_the_next_one_only_without_order() -> None:
     found.validate(found.prove("done in the end", endings))
 
 
-def test_the_verdict_names_what_runs_out() -> None:
+def test_the_verdict_names_the_measures() -> None:
     run = check(endless.Ends, engine="every-n", properties="done in the end")
     assert run.holds
     assert "the proof of done in the end uses the measure: Node i is not done." in run.notes
@@ -153,7 +153,7 @@ class OfNodes(endless.Ends):
 
 
 @pytest.mark.parametrize("name", ["the third is done", "each is done"])
-def test_formulas_about_so_many_nodes_are_refused(name: str) -> None:
+def test_formulas_that_depend_on_n_are_refused(name: str) -> None:
     with pytest.raises(ModelMistake, match="depends on the number of nodes"):
         proof_of(OfNodes(), name)
     run = check(OfNodes, engine="every-n", properties=name)
@@ -193,7 +193,7 @@ class Mistyped(endless.Ends):
         (Mistyped, "proves 'done in the evening', which is no property\n.*did you mean 'done in the end'"),
     ],
 )
-def test_mistakes_in_measures_and_lemmas_are_told_with_a_remedy(of: type[Model], why: str) -> None:
+def test_invalid_measures_and_lemmas_are_reported_with_a_remedy(of: type[Model], why: str) -> None:
     with pytest.raises(ModelMistake, match=why):
         check(of, engine="every-n", properties="done in the end")
 
@@ -211,6 +211,6 @@ class Unmeasured(Election):
         return 0
 
 
-def test_without_a_measure_the_answer_says_what_is_missing() -> None:
+def test_a_missing_measure_is_reported() -> None:
     verdict = check(Unmeasured, engine="every-n", properties="termination").verdict("termination")
     assert "write a @measure" in verdict.reason

@@ -30,7 +30,7 @@ def test_every_node_has_an_entry() -> None:
 
 
 @pytest.mark.parametrize("of", late_claims.ALL)
-def test_a_false_claim_is_not_proved_even_without_validation(of: type[late_claims.Claim]) -> None:
+def test_a_false_property_is_not_proved_even_without_validation(of: type[late_claims.Claim]) -> None:
     try:
         assert isinstance(Prover(of()).prove(of.claim), Gap)
     except ModelMistake as mistake:
@@ -40,7 +40,7 @@ def test_a_false_claim_is_not_proved_even_without_validation(of: type[late_claim
 
 @pytest.mark.full
 @pytest.mark.parametrize("of", late_claims.ALL)
-def test_the_claims_are_false(of: type[late_claims.Claim]) -> None:
+def test_the_properties_are_false(of: type[late_claims.Claim]) -> None:
     assert "claim" in ask(Request(of(n=of.fails_at), properties=["claim"]), "explorer").violated
 
 
@@ -63,7 +63,7 @@ def test_the_claims_are_false(of: type[late_claims.Claim]) -> None:
         ("self.x = len([v for v in ever(self.m[0])])", "ever"),
     ],
 )
-def test_what_formulas_lack_is_refused_with_its_line(statement: str, named: str) -> None:
+def test_untranslatable_code_is_refused_with_its_line(statement: str, named: str) -> None:
     source = f"""from conclave import *
 class M(Model):
     n = Param(3)
@@ -139,6 +139,6 @@ class OfFields(Earlier):
 
 
 @pytest.mark.parametrize("of", [OfTwoNodes, OfFields])
-def test_a_history_is_that_of_whole_variables_of_one_node(of: type[Model]) -> None:
+def test_a_history_tracks_whole_variables_of_one_node(of: type[Model]) -> None:
     with pytest.raises(ModelMistake, match="whole variables of one node"):
         Prover(of())

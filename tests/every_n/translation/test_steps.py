@@ -106,6 +106,6 @@ def test_formulas_of_random_rules_allow_what_the_interpreter_does() -> None:
     assert compared > cases(100)
 
 
-def test_a_fault_of_the_language_is_named_and_no_line_of_it() -> None:
+def test_an_untranslatable_built_in_fault_is_named_without_a_line() -> None:
     with pytest.raises(ModelMistake, match=r"^the step partition cannot be translated for every n"):
         rules_of(Raft(partitions=1))

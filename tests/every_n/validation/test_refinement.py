@@ -137,7 +137,7 @@ def mistaken(monkeypatch: pytest.MonkeyPatch, function: Any, old: str, new: str)
 
 
 @pytest.mark.parametrize("of", MISTAKES)
-def test_formulas_say_what_the_model_does(of: type[Model]) -> None:
+def test_formulas_agree_with_the_model(of: type[Model]) -> None:
     assert len(by_the_solver(of)) <= 1
 
 
@@ -161,7 +161,7 @@ def test_sampled_states_notice_a_mistake(
         SampledValidation(of(), rules_of(of())).check_rules()
 
 
-def test_the_solver_notices_a_property_that_says_too_little(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_the_solver_notices_a_weakened_property(monkeypatch: pytest.MonkeyPatch) -> None:
     refinement = refinement_of(Guests)
     words = refinement.instance.rules.vocabulary
     refinement.check_claim(claim_of(words, Guests.somebody_met_most))

@@ -97,11 +97,11 @@ class Counts(late_claims.Claim):
             self.bad = True
 
 
-def test_a_name_that_a_loop_carries_is_followed_round_by_round() -> None:
+def test_a_loop_carried_local_is_tracked_per_iteration() -> None:
     assert validated(Counts()).endswith("in all states of n = 1, 2, 3, 4, 6, 9")
 
 
-def test_what_the_solver_has_not_checked_is_named(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_inconclusive_checks_are_named(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(refinement, "AT_ONCE", 0)
     monkeypatch.setattr(refinement, "IN_PARTS", 0)
     assert "compared in sampled states only: step go (n = " in validated(
@@ -109,7 +109,7 @@ def test_what_the_solver_has_not_checked_is_named(monkeypatch: pytest.MonkeyPatc
     )
 
 
-def test_a_step_on_which_a_proof_counts_has_to_be_there() -> None:
+def test_a_step_that_a_proof_relies_on_must_exist() -> None:
     model = late_claims.SetBesideOr()
     validator = Validator(model, rules := rules_of(model))
     validator.check([], [], Ends([z3.Not(rules.steps[0].guard)], lambda rule: True))
@@ -128,7 +128,7 @@ class Falls(Model):
         self.term -= 1
 
 
-def test_what_is_no_model_with_more_nodes_is_refused() -> None:
+def test_a_model_that_is_invalid_with_more_nodes_is_refused() -> None:
     with pytest.raises(ModelMistake, match=r"with n=8, .* only grows"):
         validated(Falls())
 
@@ -156,11 +156,11 @@ class Crowded(Model):
         return True
 
 
-def test_links_without_a_capacity_get_the_room_that_a_branch_needs() -> None:
+def test_open_links_get_the_capacity_that_a_branch_needs() -> None:
     assert validated(Crowded()).endswith("n = 1, 2")
 
 
-def test_a_lemma_about_earlier_states_can_be_asked_by_itself() -> None:
+def test_a_history_lemma_can_be_checked_as_a_property() -> None:
     prover = Prover(Promoted())
     proof = prover.prove(Promoted.only_the_first)
     assert isinstance(proof, dict)

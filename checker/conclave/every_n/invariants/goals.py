@@ -1,4 +1,4 @@
-"""Properties and lemmas of a model as formulas about all values of some variables."""
+"""Translates the properties and lemmas of a model to universally quantified formulas."""
 
 from __future__ import annotations
 
@@ -26,32 +26,30 @@ from conclave.smt.solvers import check
 
 
 def goal_of(vocabulary: Vocabulary, function: Callable[[Any], bool]) -> Lemma:
-    """What a property says of a state."""
-    claim = claim_of(vocabulary, function)
-    return replace(_lemma(vocabulary, claim.formula, _names(function)), branches=claim.branches)
+    predicate = claim_of(vocabulary, function)
+    return replace(_lemma(vocabulary, predicate.formula, _names(function)), branches=predicate.branches)
 
 
 def lemmas_of(vocabulary: Vocabulary, function: Callable[[Any], bool]) -> list[Lemma]:
-    """What a lemma says of a state: each part is proved on its own. The first line of its docstring tells it."""
-    names, said = _names(function), (inspect.getdoc(function) or function.__name__).partition("\n")[0]
+    names, description = _names(function), (inspect.getdoc(function) or function.__name__).partition("\n")[0]
     formula = with_variables(written_out(claim_of(vocabulary, function).formula, vocabulary.kinds))
-    found = [_lemma(vocabulary, one, names) for one in _parts(formula)]
-    return [replace(one, said=said) for one in found if not _says_nothing(vocabulary, one)]
+    lemmas = [_lemma(vocabulary, part, names) for part in _parts(formula)]
+    return [replace(lemma, said=description) for lemma in lemmas if not _says_nothing(vocabulary, lemma)]
 
 
 def _says_nothing(vocabulary: Vocabulary, lemma: Lemma) -> bool:
-    """Whether a formula is true whatever the variables hold, since all is of its declared type."""
+    """Return whether a quantifier-free lemma follows from the declared types alone."""
     if has_quantifier(lemma.formula):
         return False
     solver = z3.SimpleSolver()
     solver.set("rlimit", 10_000)
-    solver.add(*vocabulary.typing(lemma.formula), *(kind.holds(one) for one, kind in lemma.variables))
+    solver.add(*vocabulary.typing(lemma.formula), *(kind.holds(variable) for variable, kind in lemma.variables))
     solver.add(z3.Not(lemma.formula))
     return bool(check(solver) == z3.unsat)
 
 
 def held_now(vocabulary: Vocabulary, history: History) -> Lemma:
-    """What a node holds now is part of what it ever held."""
+    """Return the lemma that a node's current value is recorded in its history variable."""
     node = vocabulary.kind_of_nodes
     variable = vocabulary.variable(f"holder of {history.leaf.name}", node)
     return Lemma(
@@ -60,54 +58,52 @@ def held_now(vocabulary: Vocabulary, history: History) -> Lemma:
 
 
 def claim_of(vocabulary: Vocabulary, function: Callable[..., Any], arguments: Sequence[Any] = ()) -> Claim:
-    """That a predicate is true."""
-    execution = Execution(vocabulary)
-    with execution.looking():
-        found = execution.call(function, [SELF, *arguments])
-    if not isinstance(found, bool) and not (is_term(found) and z3.is_bool(found)):
+    translator = Execution(vocabulary)
+    with translator.looking():
+        value = translator.call(function, [SELF, *arguments])
+    if not isinstance(value, bool) and not (is_term(value) and z3.is_bool(value)):
         problem = f"{function.__name__}, which does not always return a truth value,"
         raise ModelMistake(f"{problem} cannot be translated for every n", REMEDY, position_of(function))
-    return Claim(as_term(found), function, arguments, branches=execution.branches)
+    return Claim(as_term(value), function, arguments, branches=translator.branches)
 
 
 def _names(function: Callable[[Any], bool]) -> Iterator[str]:
-    """Names for variables that no other function uses."""
     return (f"{function.__name__} {number}" for number in count(1))
 
 
 def _parts(formula: Term) -> Iterator[Term]:
-    """Formulas that say together what a formula says."""
+    """Split a formula into conjuncts, distributing implications and universal quantifiers over them."""
     if z3.is_and(formula):
         yield from chain.from_iterable(map(_parts, formula.children()))
     elif z3.is_implies(formula):
-        yield from (z3.Implies(formula.arg(0), one) for one in _parts(formula.arg(1)))
+        yield from (z3.Implies(formula.arg(0), part) for part in _parts(formula.arg(1)))
     elif z3.is_quantifier(formula) and formula.is_forall():
         names, body = opened(formula)
-        yield from (z3.ForAll(names, one) for one in _parts(body))
+        yield from (z3.ForAll(names, part) for part in _parts(body))
     else:
         yield formula
 
 
 def _lemma(vocabulary: Vocabulary, formula: Term, names: Iterator[str]) -> Lemma:
-    """A formula about all values of the variables of its outermost quantifiers."""
+    """Turn the outermost universal quantifiers of ``formula`` into the variables of a lemma."""
     variables: list[tuple[Term, Kind]] = []
 
-    def inside(formula: Term, is_true: bool) -> Term:
-        """The formula without quantifiers for all values; where it is denied, those for some values are such."""
+    def strip(formula: Term, polarity: bool) -> Term:
+        """Remove universal quantifiers of positive polarity and existential ones of negative polarity."""
         if not has_quantifier(formula) or told_of_most(formula) is not None:
             return formula
-        if z3.is_quantifier(formula) and formula.is_forall() == is_true:
+        if z3.is_quantifier(formula) and formula.is_forall() == polarity:
             kinds = [vocabulary.kinds[formula.var_name(k)] for k in range(formula.num_vars())]
-            found = [vocabulary.variable(next(names), kind) for kind in kinds]
-            variables.extend(zip(found, kinds, strict=True))
-            return inside(z3.substitute_vars(formula.body(), *reversed(found)), is_true)
+            constants = [vocabulary.variable(next(names), kind) for kind in kinds]
+            variables.extend(zip(constants, kinds, strict=True))
+            return strip(z3.substitute_vars(formula.body(), *reversed(constants)), polarity)
         if z3.is_and(formula) or z3.is_or(formula):
-            return formula.decl()(*(inside(part, is_true) for part in formula.children()))
+            return formula.decl()(*(strip(part, polarity) for part in formula.children()))
         if z3.is_not(formula):
-            return z3.Not(inside(formula.arg(0), not is_true))
+            return z3.Not(strip(formula.arg(0), not polarity))
         if z3.is_implies(formula):
-            return z3.Implies(inside(formula.arg(0), not is_true), inside(formula.arg(1), is_true))
+            return z3.Implies(strip(formula.arg(0), not polarity), strip(formula.arg(1), polarity))
         return formula
 
-    found = inside(formula, True)
-    return Lemma(variables, patterned(found), says_where=True)
+    matrix = strip(formula, True)
+    return Lemma(variables, patterned(matrix), says_where=True)

@@ -1,4 +1,4 @@
-"""Lemmas guessed: the shortest disjunctions that hold in all states seen, and not in one that was made up."""
+"""Lemmas, and candidates for them: the shortest clauses that hold in all sampled states and exclude a CTI."""
 
 from __future__ import annotations
 
@@ -20,16 +20,17 @@ from conclave.every_n.translation.signature import Kind, Term, within
 from conclave.every_n.translation.steps import Step
 
 Rows = NDArray[np.uint64]
-"""For each choice of a state and of values the truth of all predicates, one bit each."""
+"""Truth values of all predicates, one bit each, for each state and assignment of the variables."""
 
 
 @dataclass(frozen=True, eq=False)
 class Lemma:
-    """A formula that is to hold for all values of its variables.
+    """A formula that should hold for all values of its variables.
 
-    parts: predicates of a guessed one, and whether each is to be true; one of them has to be as said. said: what the
-    docstring says of one that the model states. says_where: the formula says itself for which values, so that
-    all numbers are meant; otherwise those of the types. branches: of the method, if it is a property.
+    ``literals``: the literals of an inferred clause, as (predicate, polarity).
+    ``description``: the docstring of a lemma that the model states.
+    ``has_own_guards``: the formula restricts its variables itself, so they range over all integers, not their types.
+    ``branches``: the branches of the method, if the lemma is a property.
     """
 
     variables: Sequence[tuple[Term, Kind]]
@@ -41,122 +42,118 @@ class Lemma:
 
     @cached_property
     def _inside(self) -> list[Term]:
-        """That the variables have the values that the lemma is about."""
         return [] if self.says_where else [kind.holds(variable) for variable, kind in self.variables]
 
     @cached_property
     def everywhere(self) -> Term:
-        """The lemma with its quantifier."""
+        """The universal closure of the lemma."""
         formula = z3.Implies(z3.And(self._inside), self.formula) if self._inside else self.formula
         variables = [variable for variable, _ in self.variables]
-        told: list[Term] = []
-        for part, is_true in self.parts:  # "if term[x] is t" tells all of t: a solver need not look for it
-            if not is_true and z3.is_eq(part) and any(part.arg(1).eq(one) for one in variables[1:]):
-                value, term = part.children()
-                if not any(mentions(value, one) for one in (term, *told)):
+        eliminated: list[Term] = []
+        for predicate, polarity in self.parts:  # the premise "term[x] is t" determines t
+            if not polarity and z3.is_eq(predicate) and any(predicate.arg(1).eq(var) for var in variables[1:]):
+                value, term = predicate.children()
+                if not any(mentions(value, var) for var in (term, *eliminated)):
                     formula = z3.substitute(formula, (term, value))
-                    variables = [one for one in variables if not one.eq(term)]
-                    told.append(term)
+                    variables = [var for var in variables if not var.eq(term)]
+                    eliminated.append(term)
         return patterned(z3.ForAll(variables, formula)) if variables else formula
 
     @cached_property
     def is_simple(self) -> bool:
-        """Whether a solver has few cases of it to look at."""
+        """Whether one pattern covers all variables, so that the solver has few instantiations to try."""
         return has_short_pattern(self.everywhere)
 
     def broken_after(self, step: Step) -> list[Term]:
-        """That some values, which the variables stand for, violate it after a step, although they did not before."""
+        """Return formulas stating that ``step`` falsifies the lemma, with its variables as Skolem constants."""
         before = () if step.is_first else (self.formula,)
         return [*self._inside, *before, z3.Not(step.after(self.formula))]
 
 
 class Guesses:
-    """What was seen of each subject. A disjunction has ``most_parts`` at most."""
+    """Generates clauses of at most ``max_literals`` literals that hold in all sampled states."""
 
-    def __init__(self, subjects: Sequence[Subject], worlds: Sequence[World], most_parts: int) -> None:
-        self._worlds = worlds
-        self._subjects = subjects
+    def __init__(self, predicate_sets: Sequence[Subject], samples: Sequence[World], most_parts: int) -> None:
+        self._worlds = samples
+        self._subjects = predicate_sets
         self._most_parts = most_parts
-        self._seen = [np.unique(np.concatenate([_rows(one, world) for world in worlds])) for one in subjects]
-        # That there is no majority would demand another node for each node: Z3 would never come to an end.
+        self._seen = [np.unique(np.concatenate([_rows(ps, s) for s in samples])) for ps in predicate_sets]
+        # A negated majority predicate would need a Skolem node for each node, and Z3 would not terminate.
         self._existing = [
-            np.uint64(sum(1 << bit for bit, predicate in enumerate(one.predicates) if z3.is_quantifier(predicate)))
-            for one in subjects
+            np.uint64(sum(1 << bit for bit, predicate in enumerate(group.predicates) if z3.is_quantifier(predicate)))
+            for group in predicate_sets
         ]
         self._refused: set[tuple[int, int, int]] = set()
         self._keys: dict[int, tuple[int, int, int]] = {}
         self._kept: list[Lemma] = []
         self.trusted: Sequence[Lemma] = ()
-        """Lemmas that smaller instances keep: these are guessed first."""
+        """Lemmas that are inductive in smaller instances. They are proposed first."""
 
     def allow(self, lemma: Lemma) -> bool:
-        """Whether a lemma holds in all states seen."""
-        return all(_holds(lemma, world) for world in self._worlds)
+        return all(_holds(lemma, sample) for sample in self._worlds)
 
-    def against(self, world: World, lemmas: Sequence[Lemma]) -> Iterator[Lemma]:
-        """Disjunctions that exclude a state, short ones first; none that were refused.
+    def against(self, cti: World, lemmas: Sequence[Lemma]) -> Iterator[Lemma]:
+        """Yield the clauses that exclude ``cti`` and were not rejected, shortest first.
 
-        One that speaks of variables which no lemma speaks of yet comes as late as if it were longer by one part.
+        A clause that mentions state variables which no lemma mentions yet is ranked as if it had one more literal.
         """
-        yield from (one for one in self.trusted if one not in lemmas and not _holds(one, world))
-        known = {name for lemma in lemmas for name in _read(lemma.formula, world)}
-        new = [
-            sum(1 << bit for bit, one in enumerate(subject.predicates) if not _read(one, world) <= known)
-            for subject in self._subjects
+        yield from (lemma for lemma in self.trusted if lemma not in lemmas and not _holds(lemma, cti))
+        mentioned = {name for lemma in lemmas for name in _read(lemma.formula, cti)}
+        novel = [
+            sum(1 << bit for bit, predicate in enumerate(group.predicates) if not _read(predicate, cti) <= mentioned)
+            for group in self._subjects
         ]
-        late: list[tuple[int, int, int]] = []
-        strange = [np.setdiff1d(_rows(one, world), seen) for one, seen in zip(self._subjects, self._seen, strict=True)]
+        deferred: list[tuple[int, int, int]] = []
+        unseen = [np.setdiff1d(_rows(group, cti), seen) for group, seen in zip(self._subjects, self._seen, strict=True)]
         for size in range(1, self._most_parts + 1):
-            found: dict[tuple[int, int, int], int] = {}
-            for k, rows in enumerate(strange):
+            scores: dict[tuple[int, int, int], int] = {}
+            for k, rows in enumerate(unseen):
                 for row in rows:
                     keep_going()
+                    # A clause excludes the row and holds in all samples if its mask hits the difference to every seen
+                    # row.
                     differences = (self._seen[k] ^ row) & ~(row & self._existing[k])
                     for mask in _covers(differences, size):
                         key = (k, mask, int(row) & mask)
-                        if key not in self._refused and key not in found and _is_minimal(mask, differences):
-                            found[key] = int(np.count_nonzero(rows & np.uint64(mask) == np.uint64(key[2])))
-            ranked = sorted(found, key=lambda key: -found[key])
-            yield from map(self._lemma, [*late, *(key for key in ranked if not key[1] & new[key[0]])])
-            late = [key for key in ranked if key[1] & new[key[0]]]
-        yield from map(self._lemma, late)
+                        if key not in self._refused and key not in scores and _is_minimal(mask, differences):
+                            scores[key] = int(np.count_nonzero(rows & np.uint64(mask) == np.uint64(key[2])))
+            ranked = sorted(scores, key=lambda key: -scores[key])
+            yield from map(self._lemma, [*deferred, *(key for key in ranked if not key[1] & novel[key[0]])])
+            deferred = [key for key in ranked if key[1] & novel[key[0]]]
+        yield from map(self._lemma, deferred)
 
     def refuse(self, lemma: Lemma) -> None:
-        """Guess a lemma no more."""
         self._refused.add(self._keys[id(lemma)])
-        self.trusted = [one for one in self.trusted if one is not lemma]
+        self.trusted = [other for other in self.trusted if other is not lemma]
 
     def _lemma(self, key: tuple[int, int, int]) -> Lemma:
-        """At least one of the predicates in a mask has another truth value than in a row."""
+        """Build the clause stating that some predicate in the mask differs from its value in the row."""
         k, mask, row = key
-        subject = self._subjects[k]
-        parts = [(one, not row >> bit & 1) for bit, one in enumerate(subject.predicates) if mask >> bit & 1]
-        found = Lemma(subject.variables, z3.Or([one if is_true else z3.Not(one) for one, is_true in parts]), parts)
-        self._keys[id(found)] = key
-        self._kept.append(found)
-        return found
+        group = self._subjects[k]
+        parts = [(atom, not row >> bit & 1) for bit, atom in enumerate(group.predicates) if mask >> bit & 1]
+        lemma = Lemma(group.variables, z3.Or([atom if sign else z3.Not(atom) for atom, sign in parts]), parts)
+        self._keys[id(lemma)] = key
+        self._kept.append(lemma)
+        return lemma
 
 
-def _holds(lemma: Lemma, world: World) -> bool:
-    """Whether a lemma holds in some states."""
-    return bool(np.all(*world.truths([lemma.formula], lemma.variables)))
+def _holds(lemma: Lemma, states: World) -> bool:
+    return bool(np.all(*states.truths([lemma.formula], lemma.variables)))
 
 
-def _read(formula: Term, world: World) -> set[str]:
-    """The names of the variables of the model that a formula speaks of."""
-    return {one.decl().name() for one in within(formula) if z3.is_app(one)} & world.leaves.keys()
+def _read(formula: Term, states: World) -> set[str]:
+    return {term.decl().name() for term in within(formula) if z3.is_app(term)} & states.leaves.keys()
 
 
-def _rows(subject: Subject, world: World) -> Rows:
-    """The different rows of a subject in some states."""
-    found = np.zeros((), np.uint64)
-    for bit, truth in enumerate(world.truths(subject.predicates, subject.variables)):
-        found = found | (np.asarray(truth).astype(np.uint64) << np.uint64(bit))
-    return np.unique(found)
+def _rows(group: Subject, states: World) -> Rows:
+    rows = np.zeros((), np.uint64)
+    for bit, truth in enumerate(states.truths(group.predicates, group.variables)):
+        rows = rows | (np.asarray(truth).astype(np.uint64) << np.uint64(bit))
+    return np.unique(rows)
 
 
 def _covers(differences: Rows, size: int) -> Iterator[int]:
-    """Masks of ``size`` bits that have one in common with each of some numbers."""
+    """Yield the masks of ``size`` bits that intersect every element of ``differences``."""
     if not len(differences):
         if size == 0:
             yield 0
@@ -167,15 +164,14 @@ def _covers(differences: Rows, size: int) -> Iterator[int]:
     while nearest:
         bit = nearest & -nearest
         nearest -= bit
-        is_met = differences & np.uint64(bit) != 0
-        for rest in _covers(differences[~is_met], size - 1):
+        is_hit = differences & np.uint64(bit) != 0
+        for rest in _covers(differences[~is_hit], size - 1):
             yield rest | bit
-        differences = differences & np.uint64(~bit & (2**64 - 1))  # masks with this bit have been told
+        differences = differences & np.uint64(~bit & (2**64 - 1))  # all masks with this bit have been yielded
         if not differences.all():
             return
 
 
 def _is_minimal(mask: int, differences: Rows) -> bool:
-    """Whether each bit of a mask is needed."""
-    met = np.unique(differences & np.uint64(mask))
-    return all(np.uint64(1 << k) in met for k in range(64) if mask >> k & 1)
+    hits = np.unique(differences & np.uint64(mask))
+    return all(np.uint64(1 << k) in hits for k in range(64) if mask >> k & 1)

@@ -1,4 +1,4 @@
-"""Lemmas put so that solvers find their way in them. What they say stays the same."""
+"""Equivalence-preserving rewrites that make lemmas easier for solvers."""
 
 from __future__ import annotations
 
@@ -12,55 +12,55 @@ from conclave.every_n.translation.majorities import told_of_most
 from conclave.every_n.translation.signature import Kind, Term, conjuncts, has_quantifier, opened
 
 FEW = 3
-"""A case is written out for each value of a type of numbers that has two at least, and no more than these."""
+"""Quantifiers over integer types with at least two values and at most this many are expanded."""
 
 
 def written_out(formula: Term, kinds: Mapping[str, Kind]) -> Term:
-    """The formula with a case for each value of variables that have few: a solver need not look for these.
+    """Expand the quantifiers over small types into cases, so that the solver need not instantiate them.
 
-    Its quantifiers say themselves which values they are about, as those of ``any`` and ``all`` do.
+    The quantifiers must carry their own type guards, as those from ``any`` and ``all`` do.
     """
     if not has_quantifier(formula) or told_of_most(formula) is not None:
         return formula
     if not z3.is_quantifier(formula):
         return formula.decl()(*(written_out(part, kinds) for part in formula.children()))
     names, body = opened(formula)
-    body, left = written_out(body, kinds), []
+    body, remaining = written_out(body, kinds), []
     join, quantifier = (z3.And, z3.ForAll) if formula.is_forall() else (z3.Or, z3.Exists)
     for name in names:
         values = _few(kinds[str(name)]) if str(name) in kinds else []
         if not values:
-            left.append(name)
+            remaining.append(name)
         elif (value := _told(name, body, formula.is_forall())) is not None:
             body = z3.substitute(body, (name, value))
         else:
-            body = join([z3.simplify(z3.substitute(body, (name, one))) for one in values])
-    return quantifier(left, body) if left else body
+            body = join([z3.simplify(z3.substitute(body, (name, case))) for case in values])
+    return quantifier(remaining, body) if remaining else body
 
 
 def _told(name: Term, body: Term, is_forall: bool) -> Term | None:
-    """What a variable has to be equal to, as a term that a solver can look for."""
+    """Return a matchable term that the guard of ``body`` equates with the variable ``name``, if there is one."""
     if is_forall and not z3.is_implies(body):
         return None
     for part in conjuncts(body.arg(0) if is_forall else body):
         if z3.is_eq(part):
-            for one, other in (part.children(), part.children()[::-1]):
-                if one.eq(name) and is_plain(other) and not mentions(other, name):
-                    return other
+            for lhs, rhs in (part.children(), part.children()[::-1]):
+                if lhs.eq(name) and is_plain(rhs) and not mentions(rhs, name):
+                    return rhs
     return None
 
 
 def _few(kind: Kind) -> list[Term]:
-    """All values of a type of numbers that has few, whatever n is; none for all others."""
+    """Return the values of an integer type that is small for every n, and otherwise an empty list."""
     values = kind.few or []
     return values if len(values) <= FEW and all(map(z3.is_int_value, values)) else []
 
 
 def with_variables(formula: Term, is_condition: bool = False) -> Term:
-    """The formula with conditions like ``j == i + 1`` as two comparisons.
+    """Rewrite premises such as ``j == i + 1`` as two inequalities.
 
-    Z3 would put i + 1 in place of j everywhere. It could not look for values of j any more, since patterns take no
-    arithmetic, and would try all numbers that there are.
+    Z3 would otherwise replace j by i + 1. Patterns cannot contain arithmetic, so it could no longer match j and would
+    enumerate all integers.
     """
     if z3.is_quantifier(formula):
         if told_of_most(formula) is not None:
@@ -75,6 +75,6 @@ def with_variables(formula: Term, is_condition: bool = False) -> Term:
     if z3.is_and(formula) or z3.is_or(formula):
         return formula.decl()(*(with_variables(part, is_condition) for part in formula.children()))
     if is_condition and z3.is_eq(formula) and z3.is_int(formula.arg(0)) and not all(map(is_plain, formula.children())):
-        one, other = formula.children()
-        return z3.And(one <= other, one >= other)
+        lhs, rhs = formula.children()
+        return z3.And(lhs <= rhs, lhs >= rhs)
     return formula

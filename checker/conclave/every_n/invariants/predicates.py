@@ -1,4 +1,4 @@
-"""What lemmas may speak of: predicates over a few nodes, from the declared types and from what the rules compare."""
+"""The atoms of inferred lemmas: predicates over a few nodes, derived from the types and the rules' comparisons."""
 
 from __future__ import annotations
 
@@ -14,35 +14,37 @@ from conclave.every_n.translation.steps import Rules
 from conclave.every_n.translation.vocabulary import Vocabulary
 
 MOST = 63
-"""The most predicates of one subject: their truth values are a number of 64 bits."""
+"""Maximum size of a predicate set. Its truth values must fit into a 64-bit word."""
 
 
 MOST_VARIABLES = 4
-"""A lemma speaks of so many nodes and other values at most."""
+"""Maximum number of quantified variables in an inferred lemma."""
 
 
 @dataclass(frozen=True, eq=False)
 class Subject:
-    """Variables with their types, and predicates over them."""
+    """Typed variables and the predicates over them from which clauses are built."""
 
     variables: Sequence[tuple[Term, Kind]]
     predicates: Sequence[Term]
 
 
-def has_passed(start: Term, one: Term, target: Term) -> Term:
-    """On a ring: who goes from ``start`` to the next ``target`` has come by ``one``, or began there."""
-    return z3.If(start < target, z3.And(start <= one, one < target), z3.Or(start <= one, one < target))
+def has_passed(start: Term, node: Term, target: Term) -> Term:
+    """Return the ring's betweenness relation: ``node`` lies in the cyclic interval [``start``, ``target``)."""
+    return z3.If(start < target, z3.And(start <= node, node < target), z3.Or(start <= node, node < target))
 
 
 def subjects(rules: Rules) -> list[Subject]:
-    """Two nodes with all that is said of them; then, for each variable with other keys, its keys and one more node."""
+    """Return a predicate set over two nodes, and one more for each state variable that has other keys."""
     vocabulary, letters = rules.vocabulary, _letters("abcdefghijklm")
     node = vocabulary.kind_of_nodes
     x, y = vocabulary.variable("x", node), vocabulary.variable("y", node)
-    most = [one for leaf in rules.leaves.values() if leaf.is_set for one in _majorities(vocabulary, leaf, [[x]] * 2, x)]
-    found = [_about(rules, [(x, node), (y, node)], (x, y), [*_relations(rules, x, y), *most])]
+    quorums = [
+        atom for leaf in rules.leaves.values() if leaf.is_set for atom in _majorities(vocabulary, leaf, [[x]] * 2, x)
+    ]
+    groups = [_about(rules, [(x, node), (y, node)], (x, y), [*_relations(rules, x, y), *quorums])]
     if rules.histories:
-        return [*found, *_in_terms(rules, x, y)]
+        return [*groups, *_in_terms(rules, x, y)]
     for leaf in rules.leaves.values():
         if len(leaf.keys) == 1 or all(kind is node or kind.low is None for kind in leaf.keys):
             continue
@@ -51,39 +53,39 @@ def subjects(rules: Rules) -> list[Subject]:
         for kind in leaf.keys:
             if kind.low is None:
                 keys.append(_members(kind))
-            elif kind is not node and rules.names:  # the name of a node is told by the node
+            elif kind is not node and rules.names:  # a node's identifier is a function of the node
                 keys.append([rules.names[0](x)])
             else:
                 variables.append((vocabulary.variable(next(letters), kind), kind))
                 keys.append([variables[-1][0]])
         if len(variables) <= MOST_VARIABLES:
-            found.append(_about(rules, variables, (x, y), [leaf(*one) for one in product(*keys)]))
-    return found
+            groups.append(_about(rules, variables, (x, y), [leaf(*args) for args in product(*keys)]))
+    return groups
 
 
 def _in_terms(rules: Rules, x: Term, y: Term) -> Iterator[Subject]:
-    """Two nodes and a value of each other type; and what was held in a term, which may be one value only."""
+    """Yield a set over two nodes and a value of each other type, and one per history to state uniqueness in a term."""
     vocabulary, node = rules.vocabulary, rules.vocabulary.kind_of_nodes
-    others = {
+    key_kinds = {
         kind: None for leaf in rules.leaves.values() for kind in leaf.keys if kind.low is not None and kind is not node
     }
     letters = _letters("tuvw")
-    named = {kind: vocabulary.variable(next(letters), kind) for kind in others if _is_large(kind)}
-    values = {kind: [named.get(kind, kind.low)] for kind in others} | {node: [x, y]}
-    found: list[Term] = []
+    named = {kind: vocabulary.variable(next(letters), kind) for kind in key_kinds if _is_large(kind)}
+    values = {kind: [named.get(kind, kind.low)] for kind in key_kinds} | {node: [x, y]}
+    atoms: list[Term] = []
     for leaf in rules.leaves.values():
         if len(leaf.keys) > 1 and leaf.value.sort == z3.BoolSort():
             keys = [_members(kind) if kind.low is None else values[kind] for kind in leaf.keys]
-            found += [leaf(*one) for one in product(*keys) if not leaf.is_network or (one[0] is x and one[1] is y)]
-            found += _majorities(vocabulary, leaf, keys, x)
+            atoms += [leaf(*args) for args in product(*keys) if not leaf.is_network or (args[0] is x and args[1] is y)]
+            atoms += _majorities(vocabulary, leaf, keys, x)
         elif leaf.keys == (node,) and leaf.value in named:
-            found += [
+            atoms += [
                 relation
-                for one in (x, y)
-                for relation in (leaf(one) == named[leaf.value], leaf(one) < named[leaf.value])
+                for owner in (x, y)
+                for relation in (leaf(owner) == named[leaf.value], leaf(owner) < named[leaf.value])
             ]
     variables = [(x, node), (y, node), *((term, kind) for kind, term in named.items())]
-    yield _about(rules, variables, (x, y), found)
+    yield _about(rules, variables, (x, y), atoms)
     z = vocabulary.variable("z", node)
     for history in rules.histories:
         if history.leaf.keys[-1] is node:
@@ -93,24 +95,22 @@ def _in_terms(rules: Rules, x: Term, y: Term) -> Iterator[Subject]:
 
 
 def _letters(first: str) -> Iterator[str]:
-    """Names for variables, without end."""
     return chain(first, (f"{first[0]}{k}" for k in count(2)))
 
 
 def _is_large(kind: Kind) -> bool:
-    """Whether a type has more than one value."""
     return known(kind.high == kind.low + 1) is not True
 
 
 def _majorities(vocabulary: Vocabulary, leaf: Leaf, keys: Sequence[Sequence[Term]], x: Term) -> Iterator[Term]:
-    """That more than half of the nodes are in a set, or once held something."""
+    """Yield atoms stating that a majority of nodes is in a set, or once held a value."""
     node = vocabulary.kind_of_nodes
-    place = len(keys) - 1 if leaf.is_set else 0
-    if vocabulary.has_majorities and not leaf.is_network and len(leaf.keys) == len(keys) and leaf.keys[place] is node:
-        some = vocabulary.variable("w", node)
-        others = [[x] if of is node else list(values) for of, values in zip(leaf.keys, keys, strict=True)]
-        others[place] = [some]
-        yield from (most(some, leaf(*one)) for one in product(*others))
+    index = len(keys) - 1 if leaf.is_set else 0
+    if vocabulary.has_majorities and not leaf.is_network and len(leaf.keys) == len(keys) and leaf.keys[index] is node:
+        member = vocabulary.variable("w", node)
+        domains = [[x] if kind is node else list(values) for kind, values in zip(leaf.keys, keys, strict=True)]
+        domains[index] = [member]
+        yield from (most(member, leaf(*args)) for args in product(*domains))
 
 
 def _members(kind: Kind) -> list[Term]:
@@ -120,40 +120,41 @@ def _members(kind: Kind) -> list[Term]:
 
 
 def _relations(rules: Rules, x: Term, y: Term) -> Iterator[Term]:
-    """What variables with keys that are nodes or members of an Enum say of two nodes."""
+    """Yield the atoms over two nodes for relations whose keys are nodes or Enum members."""
     node = rules.vocabulary.kind_of_nodes
     for leaf in rules.leaves.values():
-        nodes = [k for k, kind in enumerate(leaf.keys) if kind is node]
-        others = [kind for kind in leaf.keys if kind is not node]
-        if len(nodes) == 2 and leaf.value.sort == z3.BoolSort() and all(kind.low is None for kind in others):
-            for rest in product(*map(_members, others)):
+        node_keys = [k for k, kind in enumerate(leaf.keys) if kind is node]
+        other_keys = [kind for kind in leaf.keys if kind is not node]
+        if len(node_keys) == 2 and leaf.value.sort == z3.BoolSort() and all(kind.low is None for kind in other_keys):
+            for rest in product(*map(_members, other_keys)):
                 for pair in ((x, y), (y, x)):
                     ends, members = iter(pair), iter(rest)
                     yield leaf(*(next(ends) if kind is node else next(members) for kind in leaf.keys))
 
 
-def _about(rules: Rules, variables: Sequence[tuple[Term, Kind]], who: Sequence[Term], more: Sequence[Term]) -> Subject:
-    """All that is said of some variables: of each node in ``who`` what it holds, and how all of them compare."""
+def _about(
+    rules: Rules, variables: Sequence[tuple[Term, Kind]], owners: Sequence[Term], more: Sequence[Term]
+) -> Subject:
+    """Return ``more``, the comparisons between the node variables, and the atoms on the state of ``owners``."""
     vocabulary, node = rules.vocabulary, rules.vocabulary.kind_of_nodes
-    found = list(more)
-    nodes = [one for one, kind in variables if kind is node]
-    for one, other in combinations(nodes, 2):
-        found.append(one == other)
+    atoms = list(more)
+    nodes = [var for var, kind in variables if kind is node]
+    for a, b in combinations(nodes, 2):
+        atoms.append(a == b)
         if node in vocabulary.ordered:
-            found.append(one < other)
+            atoms.append(a < b)
     if vocabulary.has_ring:
-        start, *others = who[0], *(one for one in nodes if not one.eq(who[0]))
-        found += [has_passed(start, *pair) for pair in permutations(others, 2)]  # the order of all, seen from one
+        start, *rest = owners[0], *(var for var in nodes if not var.eq(owners[0]))
+        atoms += [has_passed(start, *pair) for pair in permutations(rest, 2)]  # the cyclic order, seen from start
     for leaf in rules.leaves.values():
         if tuple(leaf.keys) == (node,):
-            found += _of_each(vocabulary, leaf, who, nodes)
+            atoms += _of_each(vocabulary, leaf, owners, nodes)
         elif not leaf.keys:
-            found += _of_all(vocabulary, leaf, who)
-    return Subject(variables, found[:MOST])
+            atoms += _of_all(vocabulary, leaf, owners)
+    return Subject(variables, atoms[:MOST])
 
 
-def _of_all(vocabulary: Vocabulary, leaf: Leaf, who: Sequence[Term]) -> Iterator[Term]:
-    """What a variable with one value for all says, also of some nodes."""
+def _of_all(vocabulary: Vocabulary, leaf: Leaf, owners: Sequence[Term]) -> Iterator[Term]:
     if leaf.value.sort == z3.BoolSort():
         yield leaf()
     elif leaf.value.low is None:
@@ -161,21 +162,20 @@ def _of_all(vocabulary: Vocabulary, leaf: Leaf, who: Sequence[Term]) -> Iterator
     if leaf.value.optional:
         yield leaf() == NOBODY
     if leaf.value.bare is vocabulary.kind_of_nodes:
-        yield from (leaf() == one for one in who)
+        yield from (leaf() == owner for owner in owners)
 
 
-def _of_each(vocabulary: Vocabulary, leaf: Leaf, who: Sequence[Term], nodes: Sequence[Term]) -> Iterator[Term]:
-    """What a variable with a value for each node says of some of them."""
+def _of_each(vocabulary: Vocabulary, leaf: Leaf, owners: Sequence[Term], nodes: Sequence[Term]) -> Iterator[Term]:
     node = vocabulary.kind_of_nodes
     if leaf.value.bare in vocabulary.ordered:
-        for one, other in combinations(who, 2):
-            yield leaf(one) < leaf(other)
-    for one in who:
+        for a, b in combinations(owners, 2):
+            yield leaf(a) < leaf(b)
+    for a in owners:
         if leaf.value.sort == z3.BoolSort():
-            yield leaf(one)
+            yield leaf(a)
         elif leaf.value.low is None:
-            yield from (leaf(one) == member for member in _members(leaf.value))
+            yield from (leaf(a) == member for member in _members(leaf.value))
         if leaf.value.optional:
-            yield leaf(one) == NOBODY
+            yield leaf(a) == NOBODY
         if leaf.value.bare is node:
-            yield from (leaf(one) == other for other in who)
+            yield from (leaf(a) == b for b in owners)

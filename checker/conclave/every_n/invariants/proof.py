@@ -1,4 +1,8 @@
-"""A property proved for every number of nodes: lemmas are added until no step leads out of them."""
+"""Invariant inference: the property is strengthened with lemmas until the conjunction is inductive.
+
+Each CTI of a small instance is blocked by a candidate lemma. As in Houdini (Flanagan and Leino, FME 2001), candidates
+that cannot be preserved are dropped. The result is then proved for every n.
+"""
 
 from __future__ import annotations
 
@@ -12,121 +16,114 @@ from conclave.every_n.invariants.small_instance import SmallInstance
 from conclave.every_n.translation.steps import Rules, Step
 
 MORE = 3
-"""Where lemmas do for so many nodes and not for every number, so many larger instances are looked at."""
+"""Number of instance sizes to try while the lemmas are inductive for a small instance but not for every n."""
 
 TRIED = 12
-"""So many guesses are compared."""
 
 
 @dataclass(frozen=True)
 class Gap:
-    """Where a proof did not succeed: a step that may break a lemma."""
+    """The point at which a proof fails: a step that may violate a lemma."""
 
     step: str
     lemma: Lemma
 
 
 Proof = dict[Lemma, dict[Step, Sequence[Lemma]]]
-"""A property, then all lemmas that it rests on: for each step those for which it keeps this one."""
+"""The property and then the lemmas that it uses, each mapped to the premises under which each step preserves it."""
 
 
-def prove(rules: Rules, goal: Lemma, guesses: Guesses, nodes: int) -> Proof | Gap:
-    """The goal with the lemmas that it rests on: they hold at first, and every step keeps them, for every n.
-
-    nodes: so many are first looked at in search of lemmas.
-    """
+def prove(rules: Rules, goal: Lemma, candidates: Guesses, nodes: int) -> Proof | Gap:
+    """Infer lemmas that make ``goal`` inductive for every n, starting with the instance that has ``nodes`` nodes."""
     lemmas, nodes = [goal], max(nodes, rules.vocabulary.least)
     has_majorities = rules.vocabulary.has_majorities
-    found: Proof | Gap | None = None
+    result: Proof | Gap | None = None
     for n in (nodes, nodes + 2) if has_majorities else range(nodes, nodes + MORE):
         instance = SmallInstance(rules, n)
-        gap = _closed(rules, lemmas, guesses, instance)
+        gap = _closed(rules, lemmas, candidates, instance)
         if gap is not None:
             return gap
-        guesses.trusted = lemmas[1:]
+        candidates.trusted = lemmas[1:]
         lemmas = _needed(rules, lemmas, instance)
-        if n > nodes or not has_majorities:  # with three nodes, one vote beside the own one is enough
-            found = proved(rules, lemmas)
-            if not isinstance(found, Gap):
+        if n > nodes or not has_majorities:  # with three nodes, a single vote besides a node's own is a majority
+            result = proved(rules, lemmas)
+            if not isinstance(result, Gap):
                 break
-    assert found is not None
-    return found
+    assert result is not None
+    return result
 
 
 def _needed(rules: Rules, lemmas: Sequence[Lemma], instance: SmallInstance) -> list[Lemma]:
-    """The first lemma and those that it rests on in an instance."""
-    found = [lemmas[0]]
-    for lemma in found:  # which grows meanwhile
+    """Return the first lemma and the lemmas that its proof in ``instance`` depends on."""
+    used = [lemmas[0]]
+    for lemma in used:  # the list grows during the loop
         for step in rules.steps:
-            if step.changes(lemma.formula) and instance.core(step, lemma, found) is None:
-                found += [one for one in instance.needed(step, lemma, lemmas) if one not in found]
-    return found
+            if step.changes(lemma.formula) and instance.core(step, lemma, used) is None:
+                used += [other for other in instance.needed(step, lemma, lemmas) if other not in used]
+    return used
 
 
-def _closed(rules: Rules, lemmas: list[Lemma], guesses: Guesses, instance: SmallInstance) -> Gap | None:
-    """Add lemmas until no step breaks one in an instance, and take away those that cannot be kept.
-
-    What breaks the first one, the goal, is told where no lemma is left to guess.
-    """
-    waiting = list(lemmas)
-    while waiting:
-        step = _breaks(rules, waiting[0], lemmas, waiting, guesses, instance)
+def _closed(rules: Rules, lemmas: list[Lemma], candidates: Guesses, instance: SmallInstance) -> Gap | None:
+    """Add and drop lemmas until they are inductive in ``instance``. Return a gap if the goal cannot be preserved."""
+    worklist = list(lemmas)
+    while worklist:
+        step = _breaks(rules, worklist[0], lemmas, worklist, candidates, instance)
         if step is None:
-            waiting.pop(0)
-        elif waiting[0] is lemmas[0]:
+            worklist.pop(0)
+        elif worklist[0] is lemmas[0]:
             return Gap(step.name, lemmas[0])
         else:
-            guesses.refuse(waiting[0])
-            lemmas.remove(waiting[0])
-            waiting = list(lemmas)
+            candidates.refuse(worklist[0])
+            lemmas.remove(worklist[0])
+            worklist = list(lemmas)
     return None
 
 
 def _breaks(
-    rules: Rules, lemma: Lemma, lemmas: list[Lemma], waiting: list[Lemma], guesses: Guesses, instance: SmallInstance
+    rules: Rules, lemma: Lemma, lemmas: list[Lemma], worklist: list[Lemma], candidates: Guesses, instance: SmallInstance
 ) -> Step | None:
-    """The step that breaks a lemma whatever is guessed; none if new lemmas exclude that."""
+    """Add lemmas that block the CTIs of ``lemma``. Return a step with a CTI that cannot be blocked, or None."""
     if instance.counterexample(rules.initially, lemma, []) is not None:
         return rules.initially
     for step in rules.steps:
-        while (world := instance.counterexample(step, lemma, lemmas)) is not None:
-            found = _best(rules, islice(guesses.against(world, lemmas), TRIED), lemmas, instance)
-            if found is None:
+        while (cti := instance.counterexample(step, lemma, lemmas)) is not None:
+            best = _best(rules, islice(candidates.against(cti, lemmas), TRIED), lemmas, instance)
+            if best is None:
                 return step
-            lemmas.append(found)
-            waiting.append(found)
+            lemmas.append(best)
+            worklist.append(best)
     return None
 
 
-def _best(rules: Rules, guessed: Iterable[Lemma], lemmas: Sequence[Lemma], instance: SmallInstance) -> Lemma | None:
-    """The first guess that no step breaks, as far as known; otherwise the first that is true at the beginning."""
+def _best(rules: Rules, candidates: Iterable[Lemma], lemmas: Sequence[Lemma], instance: SmallInstance) -> Lemma | None:
+    """Return the first candidate that is inductive relative to ``lemmas``, or else the first that holds initially."""
     first = None
-    for one in guessed:
-        if instance.counterexample(rules.initially, one, []) is None:
-            first = first or one
-            if all(instance.counterexample(step, one, [*lemmas, one]) is None for step in rules.steps):
-                return one
+    for lemma in candidates:
+        if instance.counterexample(rules.initially, lemma, []) is None:
+            first = first or lemma
+            if all(instance.counterexample(step, lemma, [*lemmas, lemma]) is None for step in rules.steps):
+                return lemma
     return first
 
 
 def proved(rules: Rules, lemmas: Sequence[Lemma]) -> Proof | Gap:
-    """The first lemma and those that it rests on, proved for every number of nodes by Z3."""
+    """Prove the first lemma for every n, using the others as needed."""
     return kept(rules, [lemmas[0]], lemmas, Answers(rules))
 
 
-def kept(rules: Rules, first: Sequence[Lemma], lemmas: Sequence[Lemma], answers: Answers) -> Proof | Gap:
-    """Some lemmas and those that they rest on: they hold at first, and every step keeps them."""
-    found: Proof = {}
-    waiting = [*first]
-    for lemma in waiting:  # which grows meanwhile
-        found[lemma] = {}
+def kept(rules: Rules, goals: Sequence[Lemma], lemmas: Sequence[Lemma], selector: Answers) -> Proof | Gap:
+    """Prove initiation and consecution of ``goals`` and of every lemma that these proofs use."""
+    proof: Proof = {}
+    worklist = [*goals]
+    for lemma in worklist:  # the list grows during the loop
+        proof[lemma] = {}
         for step in (rules.initially, *rules.steps):
             used: Sequence[Lemma] | None = [lemma]
             if step.is_first or step.changes(lemma.formula):
-                broken = [step.guard, *lemma.broken_after(step)]
-                used = answers.excluding(broken, () if step.is_first else lemmas, about=lemma)
+                violation = [step.guard, *lemma.broken_after(step)]
+                used = selector.excluding(violation, () if step.is_first else lemmas, about=lemma)
             if used is None:
                 return Gap(step.name, lemma)
-            found[lemma][step] = used
-            waiting += [one for one in used if one not in waiting]
-    return found
+            proof[lemma][step] = used
+            worklist += [other for other in used if other not in worklist]
+    return proof

@@ -1,4 +1,4 @@
-"""States that small instances of a model reach: what lemmas are guessed from. Nothing rests on how many are seen."""
+"""Reachable states of small instances, from which lemmas are inferred. Soundness does not depend on the sample."""
 
 from __future__ import annotations
 
@@ -18,30 +18,30 @@ from conclave.smt.batch import Batches, Rows
 from conclave.smt.limits import Limits
 
 MOST = 1000
-"""About so many states of each instance are found."""
+"""Approximate number of states that breadth-first search collects per instance."""
 
 WALKERS = 40
 WALK = 40
-"""Where there are more states, random runs go on from so many of them, for so many steps."""
+"""If the search is incomplete, ``WALKERS`` random walks of this length continue from its states."""
 
 RUNS = 300
 LENGTH = 20
-"""Where it matters what was true in earlier states, so many random runs are looked at, for so many steps of a node."""
+"""History variables need whole runs: ``RUNS`` random runs are sampled, with this many steps per node."""
 
 FEW_FAULTS = 2
-"""So often each fault may happen there."""
+"""Number of times that each fault may occur in a sampled instance."""
 
 
 def samples(model: Model, rules: Rules, nodes: int, with_faults: bool = False) -> Iterator[Tables]:
-    """Reachable states of instances with up to so many nodes, and with few faults."""
-    few = {
+    """Yield reachable states of the instances with up to ``nodes`` nodes and a small fault budget."""
+    budgets = {
         name: FEW_FAULTS
         for name, parameter in model.declared_parameters.items()
         if parameter.unlimited and (with_faults or not 0 <= model.parameters[name] <= FEW_FAULTS)
     }
     for n in range(rules.vocabulary.least, max(nodes, rules.vocabulary.least) + 1):
         small = type(model)(**{**model.parameters, "n": n})
-        for name in few:
+        for name in budgets:
             with suppress(ConclaveError):
                 small = type(model)(**{**small.parameters, name: FEW_FAULTS})
         if rules.histories:
@@ -57,27 +57,26 @@ def samples(model: Model, rules: Rules, nodes: int, with_faults: bool = False) -
 
 
 def _runs(model: Model, rules: Rules) -> Tables:
-    """States of whole runs, which tell what was true in earlier ones."""
+    """Sample whole runs, which history variables need."""
     batches = Batches(compile_model(model, []))
     sample = Sample(batches, 1, Limits())
     rows = sample.initial[np.arange(RUNS) % len(sample.initial)]
-    found, last = [rows], np.arange(RUNS)
-    before = [last]
+    levels, last = [rows], np.arange(RUNS)
+    predecessors = [last]
     for _ in range(LENGTH * model.parameters["n"]):
-        rows, goes_on = sample.random_step(rows)
-        found.append(rows)
-        before.append(last[goes_on])
-        last = np.arange(len(rows)) + sum(map(len, found[:-1]))
-    return Tables(model, _held(batches, np.concatenate(found)), rules, np.concatenate(before).tolist())
+        rows, survivors = sample.random_step(rows)
+        levels.append(rows)
+        predecessors.append(last[survivors])
+        last = np.arange(len(rows)) + sum(map(len, levels[:-1]))
+    return Tables(model, _held(batches, np.concatenate(levels)), rules, np.concatenate(predecessors).tolist())
 
 
 def _held(batches: Batches, rows: Rows) -> dict[str, Held]:
-    """What each variable holds in some states."""
-    found: dict[str, Held] = {}
-    for name, (of, cells) in batches.system.places.items():
+    values: dict[str, Held] = {}
+    for name, (value_type, cells) in batches.system.places.items():
         columns = [rows[:, batches.columns[cell]] for cell in cells if cell in batches.columns]
-        told = np.concatenate(columns, axis=1) if columns else rows[:, :0]
-        _, first, which = np.unique(told, axis=0, return_index=True, return_inverse=True)
+        matrix = np.concatenate(columns, axis=1) if columns else rows[:, :0]
+        _, first, inverse = np.unique(matrix, axis=0, return_index=True, return_inverse=True)
         states = [batches.cells(rows[k]) for k in first]
-        found[name] = [of.join([state[cell] for cell in cells]) for state in states], which.reshape(-1)
-    return found
+        values[name] = [value_type.join([state[cell] for cell in cells]) for state in states], inverse.reshape(-1)
+    return values

@@ -1,6 +1,6 @@
-"""Reachable states to guess from: the nearest ones by breadth-first search, others by random walks.
+"""Samples reachable states: the nearest by breadth-first search, others by random walks.
 
-What is guessed is proved afterwards, so nothing rests on how many states are seen.
+Inferred lemmas are proved afterwards, so soundness does not depend on the sample.
 """
 
 from __future__ import annotations
@@ -21,34 +21,29 @@ from conclave.smt.batch import Batches, Rows
 from conclave.smt.limits import Limits
 
 MOST_INITIAL = 5000
-"""So many initial states are listed; where there are more, so many are drawn at random."""
+"""Maximum number of initial states. If there are more, this many are chosen at random."""
 AT_ONCE = 4096
-"""States whose successors are found in one go."""
 RARENESS = 10
-"""So much rarer than other steps are faults in random walks."""
+"""Factor by which random walks take faults less often than other steps."""
 
 
 class Sample:
-    """Different reachable states as ``rows``; ``complete`` if they are all.
+    """Up to about ``max_states`` distinct reachable states, found breadth first; all if ``complete``."""
 
-    They are found breadth first, up to about ``most`` states.
-    """
-
-    def __init__(self, batches: Batches, most: int, limits: Limits, seed: int = 0) -> None:
+    def __init__(self, batches: Batches, max_states: int, limits: Limits, seed: int = 0) -> None:
         self.batches = batches
         self.complete = False
         self._limits = limits
         self._random = np.random.default_rng(seed)
-        kinds = [batches.system.rules[one.rule].kind for one in batches.system.instances]
+        kinds = [batches.system.rules[instance.rule].kind for instance in batches.system.instances]
         self._rareness = np.array([[RARENESS if kind is RuleKind.FAULT else 1] for kind in kinds])
         self._seen: set[bytes] = set()
         self._blocks: list[Rows] = []
         self.initial = self._initial_rows()
-        self._explore(self.add(self.initial), most)
+        self._explore(self.add(self.initial), max_states)
 
     @property
     def rows(self) -> Rows:
-        """All states, in the order in which they were found."""
         if len(self._blocks) > 1:
             self._blocks = [np.concatenate(self._blocks)]
         return self._blocks[0]
@@ -60,7 +55,7 @@ class Sample:
         return np.ascontiguousarray(row).tobytes() in self._seen
 
     def add(self, rows: Rows) -> Rows:
-        """Take up states that are reachable; returns those that are new."""
+        """Add reachable states, and return those that are new."""
         fresh = []
         for k, row in enumerate(np.ascontiguousarray(rows)):
             keep_going()
@@ -72,39 +67,39 @@ class Sample:
         self._blocks.append(new)
         return new
 
-    def _explore(self, level: Rows, most: int) -> None:
-        while len(level) and len(self) < most:
-            found = [level[:0]]
-            for at in range(0, len(level), AT_ONCE):
+    def _explore(self, level: Rows, max_states: int) -> None:
+        while len(level) and len(self) < max_states:
+            next_level = [level[:0]]
+            for start in range(0, len(level), AT_ONCE):
                 self._limits.check_time()
-                found.append(self.add(self._successors(level[at : at + AT_ONCE])))
-                if len(self) >= most:
+                next_level.append(self.add(self._successors(level[start : start + AT_ONCE])))
+                if len(self) >= max_states:
                     return
-            level = np.concatenate(found)
+            level = np.concatenate(next_level)
         self.complete = not len(level)
 
     def _successors(self, rows: Rows) -> Rows:
-        found = [rows[:0]]
+        successors = [rows[:0]]
         for instance in self.batches.system.instances:
-            able = rows[self.batches.enabled(instance, rows)]
-            if len(able):
-                found.append(self.batches.after(instance, able))
-        return np.concatenate(found)
+            enabled = rows[self.batches.enabled(instance, rows)]
+            if len(enabled):
+                successors.append(self.batches.after(instance, enabled))
+        return np.concatenate(successors)
 
     def random_step(self, rows: Rows) -> tuple[Rows, NDArray[np.bool_]]:
-        """One step of each walker; those that have none drop out. Also told is who goes on."""
+        """Advance each walker by one step. Return the new states and a mask of the walkers that had an enabled step."""
         instances = self.batches.system.instances
-        able = np.zeros((len(instances), len(rows)), np.bool_)
+        enabled = np.zeros((len(instances), len(rows)), np.bool_)
         for k, instance in enumerate(instances):
-            able[k] = self.batches.enabled(instance, rows)
-        goes_on = np.asarray(able.any(axis=0))
-        rows, able = rows[goes_on], able[:, goes_on]
-        luck = self._random.random(able.shape) ** self._rareness
-        choice = (luck * able).argmax(axis=0) if len(rows) else np.zeros(0, np.int64)
+            enabled[k] = self.batches.enabled(instance, rows)
+        survivors = np.asarray(enabled.any(axis=0))
+        rows, enabled = rows[survivors], enabled[:, survivors]
+        scores = self._random.random(enabled.shape) ** self._rareness
+        choice = (scores * enabled).argmax(axis=0) if len(rows) else np.zeros(0, np.int64)
         after = rows.copy()
         for k in np.unique(choice):
             after[choice == k] = self.batches.after(instances[k], rows[choice == k])
-        return after, goes_on
+        return after, survivors
 
     # Initial states.
 
@@ -112,8 +107,8 @@ class Sample:
         system = self.batches.system
         if count_initial(system.model) <= MOST_INITIAL:
             return self.batches.rows(system.initial_states())
-        drawn = [state for state in (self._draw() for _ in range(MOST_INITIAL)) if system.model.may_start(state)]
-        return self.batches.rows(map(system.encode, drawn or islice(system.model.initial_states(), MOST_INITIAL)))
+        states = [state for state in (self._draw() for _ in range(MOST_INITIAL)) if system.model.may_start(state)]
+        return self.batches.rows(map(system.encode, states or islice(system.model.initial_states(), MOST_INITIAL)))
 
     def _draw(self) -> State:
         return tuple(self._draw_value(values) for values in self.batches.system.model.initial_values.values())
@@ -128,19 +123,18 @@ class Sample:
             return tuple(pool[k] for k in chosen)
         return self._anything(values.type)
 
-    def _anything(self, of: Type) -> Plain:
-        """Some value of a type, drawn at random."""
-        draw = self._random.integers
-        if isinstance(of, types.MapType):
-            return tuple(self._anything(of.of) for _ in of.keys)
-        if isinstance(of, types.RecordType):
-            return tuple(self._anything(part) for part in of.types)
-        if isinstance(of, types.OptionalType) and not of.is_scalar:
-            return self._anything(of.of) if draw(2) else None
-        if isinstance(of, types.FifoType):
-            return tuple(self._anything(of.of) for _ in range(draw(of.capacity + 1)))
-        if isinstance(of, types.BagType):
-            return of.canonical([self._anything(of.of) for _ in range(draw(of.most + 1))])
-        if isinstance(of, types.SetType):
-            return of.join((int(draw(of.size)),))
-        return of.at(int(draw(of.size)))
+    def _anything(self, value_type: Type) -> Plain:
+        randint = self._random.integers
+        if isinstance(value_type, types.MapType):
+            return tuple(self._anything(value_type.of) for _ in value_type.keys)
+        if isinstance(value_type, types.RecordType):
+            return tuple(self._anything(part) for part in value_type.types)
+        if isinstance(value_type, types.OptionalType) and not value_type.is_scalar:
+            return self._anything(value_type.of) if randint(2) else None
+        if isinstance(value_type, types.FifoType):
+            return tuple(self._anything(value_type.of) for _ in range(randint(value_type.capacity + 1)))
+        if isinstance(value_type, types.BagType):
+            return value_type.canonical([self._anything(value_type.of) for _ in range(randint(value_type.most + 1))])
+        if isinstance(value_type, types.SetType):
+            return value_type.join((int(randint(value_type.size)),))
+        return value_type.at(int(randint(value_type.size)))

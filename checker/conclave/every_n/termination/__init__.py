@@ -1,1 +1,4 @@
-"""Proofs that runs end, and how: every step lowers a measure, and no run ends too early."""
+"""Termination proofs: every step decreases a lexicographic ranking function, and runs end only where they may.
+
+The components of the ranking function are the model's measures. Start reading at ``conditions.py``.
+"""

@@ -1,4 +1,4 @@
-"""What runs out in a model, as formulas: its measures, and before them the faults that are left."""
+"""The components of the ranking function as formulas: the remaining faults first, then the model's measures."""
 
 from __future__ import annotations
 
@@ -21,15 +21,16 @@ from conclave.language.model import Model
 from conclave.language.source_places import position_of
 
 PASSING = ("paused", "hung", "suspected")
-"""What is true of nodes after a fault, until a step of the environment ends it."""
+"""Variables that a fault sets for a node, and that a later step of the environment clears."""
 
 
 @dataclass(frozen=True, eq=False)
 class Measure:
-    """A truth value or a number for each choice of some nodes. A step lowers it or leaves it.
+    """A Boolean or integer for each tuple of nodes, which steps decrease or leave unchanged.
 
-    variables: these nodes; after them what a message consists of, if it is a number of messages: each is counted for
-    itself. function: the method that says so. in_order: see ``measure``.
+    ``variables``: the nodes; for a number of messages also the parts of a message, as each one is counted separately.
+    ``function``: the method that defines the measure.
+    ``in_order``: see ``measure``.
     """
 
     said: str
@@ -40,59 +41,56 @@ class Measure:
 
     @property
     def arity(self) -> int:
-        """How many nodes it is about."""
         return self.function.__code__.co_argcount - 1
 
     @property
     def names(self) -> list[Term]:
-        """The variables alone."""
-        return [one for one, _ in self.variables]
+        return [var for var, _ in self.variables]
 
     @property
     def inside(self) -> list[Term]:
-        """That the variables have values of their types."""
-        return [kind.holds(one) for one, kind in self.variables]
+        return [kind.holds(var) for var, kind in self.variables]
 
     def of(self, values: Sequence[Term]) -> Measure:
-        """The same about other nodes and messages."""
+        """Return the measure with ``values`` in place of its variables."""
         variables = [(value, kind) for value, (_, kind) in zip(values, self.variables, strict=True)]
         pairs = zip(self.names, values, strict=True)
         return replace(self, variables=variables, value=z3.substitute(self.value, *pairs) if values else self.value)
 
     def is_left_by(self, step: Step, below: Term | None = None) -> Term:
-        """That a step changes it for no nodes; or for none of which the first is below another one."""
-        where = [*self.inside, *(() if below is None else (self.names[0] < below,))]
+        """State that ``step`` changes no entry, or none whose first node is less than ``below``."""
+        guards = [*self.inside, *(() if below is None else (self.names[0] < below,))]
         same = self.value == step.after(self.value)
-        return z3.ForAll(self.names, z3.Implies(z3.And(where), same)) if self.variables else same
+        return z3.ForAll(self.names, z3.Implies(z3.And(guards), same)) if self.variables else same
 
     def rises_in(self, step: Step) -> list[Term]:
-        """That a step raises it for the nodes that its variables stand for, and changes it for none that count more."""
+        """State that ``step`` increases the entry at the variables, and changes no entry of higher priority."""
         new = step.after(self.value)
-        rises = z3.And(z3.Not(self.value), new) if z3.is_bool(new) else new > self.value
+        increases = z3.And(z3.Not(self.value), new) if z3.is_bool(new) else new > self.value
         if not self.in_order:
-            return [*self.inside, rises]
-        lower = self.of([z3.Const(second(one), one.sort()) for one in self.names])
-        return [*self.inside, rises, lower.is_left_by(step, below=self.names[0])]
+            return [*self.inside, increases]
+        earlier = self.of([z3.Const(second(var), var.sort()) for var in self.names])
+        return [*self.inside, increases, earlier.is_left_by(step, below=self.names[0])]
 
     def stays_in(self, step: Step) -> Term:
-        """That a step does not lower it for the nodes that its variables stand for."""
+        """State that ``step`` does not decrease the entry at the variables."""
         new = step.after(self.value)
         stays = z3.Implies(self.value, new) if z3.is_bool(new) else self.value <= new
         return z3.Implies(z3.And(self.inside), stays) if self.variables else stays
 
 
 def measures_of(model: Model, rules: Rules) -> list[Measure]:
-    """All that runs out, the most important first. Raises ``ModelMistake`` where a measure cannot be translated."""
+    """Return all measures, most significant first. Raises ``ModelMistake`` if one cannot be translated."""
     declared = (_declared(type(model), name, rules) for name in marked_names(type(model), MEASURE))
     return [*_of_environment(model, rules), *declared]
 
 
 def _of_environment(model: Model, rules: Rules) -> Iterator[Measure]:
-    """What bounded faults are counted in, then what they do to nodes for a while."""
+    """Yield the budgets of bounded faults, then the flags of transient faults."""
     possible = {step.name for step in rules.steps}
     faults = [rule.name for rule in model.rules if rule.is_bounded and rule.function and rule.name in possible]
-    left = dict.fromkeys(f"{bound_of(name, model.declared_parameters)}_left" for name in faults)
-    for name in (*left, *PASSING):
+    budgets = dict.fromkeys(f"{bound_of(name, model.declared_parameters)}_left" for name in faults)
+    for name in (*budgets, *PASSING):
         variable, node = rules.vocabulary.variables.get(name), rules.vocabulary.kind_of_nodes
         if isinstance(variable, Variable) and variable.leaves[0].name in rules.leaves:
             keys = [rules.vocabulary.variable(f"{name} {k}", node) for k, _ in enumerate(variable.leaves[0].keys)]
@@ -101,7 +99,7 @@ def _of_environment(model: Model, rules: Rules) -> Iterator[Measure]:
 
 
 def _reader(name: str, keys: int) -> Callable[..., Any]:
-    """A method that returns what a variable holds for some nodes."""
+    """Return a function of the model and ``keys`` nodes that reads the variable ``name``."""
     if keys == 0:
         return lambda m: getattr(m, name)
     return (lambda m, i: getattr(m, name)[i]) if keys == 1 else (lambda m, i, j: getattr(m, name)[i][j])
@@ -112,32 +110,31 @@ def _declared(cls: type[Any], name: str, rules: Rules) -> Measure:
     assert mark is not None
     vocabulary, node = rules.vocabulary, rules.vocabulary.kind_of_nodes
     arguments = function.__code__.co_varnames[1 : function.__code__.co_argcount]
-    variables = [(vocabulary.variable(f"{name} {one}", node), node) for one in arguments]
-    execution = Execution(vocabulary)
-    with execution.looking():  # to measure changes nothing
-        value = execution.call(function, [SELF, *(one for one, _ in variables)])
-    place, remedy = position_of(function), "return what one node or one link holds, and take the nodes as arguments"
+    variables = [(vocabulary.variable(f"{name} {arg}", node), node) for arg in arguments]
+    translator = Execution(vocabulary)
+    with translator.looking():  # a measure must not change the state
+        value = translator.call(function, [SELF, *(var for var, _ in variables)])
+    position, remedy = position_of(function), "return what one node or one link holds, and take the nodes as arguments"
     if not isinstance(value, int) and not (is_term(value) and (z3.is_bool(value) or z3.is_int(value))):
-        raise ModelMistake(f"the measure {name} returns no truth value and no number", remedy, place)
+        raise ModelMistake(f"the measure {name} returns no truth value and no number", remedy, position)
     value = as_term(value)
     if (total := vocabulary.totals.get(str(value))) is not None:
-        message = [(f"{name} message {k}", vocabulary.kinds[str(one)]) for k, one in enumerate(total.message)]
-        parts = [(vocabulary.variable(*one), one[1]) for one in message]
-        value = z3.substitute(total.copies, *zip(total.message, (one for one, _ in parts), strict=True))
+        message = [(f"{name} message {k}", vocabulary.kinds[str(var)]) for k, var in enumerate(total.message)]
+        parts = [(vocabulary.variable(*pair), pair[1]) for pair in message]
+        value = z3.substitute(total.copies, *zip(total.message, (var for var, _ in parts), strict=True))
         variables += parts
     if made_up(value):
-        raise ModelMistake(f"the measure {name} cannot be translated exactly for every n", remedy, place)
-    for one, kind in variables:
-        vocabulary.variable(second(one), kind)
-    said = (inspect.getdoc(function) or name.replace("_", " ")).partition("\n")[0]
-    return Measure(said, variables, value, function, mark[1])
+        raise ModelMistake(f"the measure {name} cannot be translated exactly for every n", remedy, position)
+    for var, kind in variables:
+        vocabulary.variable(second(var), kind)
+    description = (inspect.getdoc(function) or name.replace("_", " ")).partition("\n")[0]
+    return Measure(description, variables, value, function, mark[1])
 
 
 def second(variable: Term) -> str:
-    """The name of a second variable like one."""
     return f"{variable}'"
 
 
 def made_up(formula: Term) -> list[Term]:
-    """What formulas made up on the way: values of parameters, and all that is left open."""
-    return [one for one in within(formula) if z3.is_app(one) and "!" in str(one.decl().name())]
+    """Return the subterms that the translator introduced: rule parameters and havoc values."""
+    return [term for term in within(formula) if z3.is_app(term) and "!" in str(term.decl().name())]

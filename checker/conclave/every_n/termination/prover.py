@@ -1,4 +1,4 @@
-"""A model of which it is proved for every number of nodes that its runs end, and how."""
+"""Proves for every number of nodes that the runs of a model end, and in which states."""
 
 from __future__ import annotations
 
@@ -34,7 +34,7 @@ from conclave.smt.script import CertificateCheck
 
 @dataclass(frozen=True)
 class EndProof:
-    """What has to be shown of runs, with the lemmas that show it; and these, with those by which steps keep them."""
+    """The verification conditions, each with the lemmas that discharge it, and the inductive proof of these lemmas."""
 
     endings: Endings
     answers: Sequence[tuple[Question, Sequence[Lemma]]]
@@ -42,109 +42,107 @@ class EndProof:
 
 
 class NotShown(Exception):
-    """Z3 does not find that something is impossible. The message says what, and names a state that lemmas leave."""
+    """Z3 could not refute a condition. The message names it, and a state that the lemmas do not exclude."""
 
 
 class Termination:
-    """Reads the rules once, and counts messages. Raises as ``Prover`` does."""
+    """Translates the rules once, with message counts. Raises the same errors as ``InvariantProver``."""
 
     def __init__(self, model: Model) -> None:
         self._model = model
         rules = rules_of(model, counts_messages=True)
         self._stated = {name: lemmas_of(rules.vocabulary, getattr(type(model), name)) for name in model.lemma_names}
         histories = rules.vocabulary.histories.values()
-        self._held = [held_now(rules.vocabulary, one) for one in histories]
+        self._held = [held_now(rules.vocabulary, history) for history in histories]
         self._rules = remembering(rules) if histories else rules
         self._measures = measures_of(model, self._rules)
         self._answers = Answers(self._rules)
 
-    def endings(self, one: Property | TemporalProperty) -> Endings:
-        """What has to be shown for a property of runs, or of those states in which only faults are possible.
+    def endings(self, prop: Property | TemporalProperty) -> Endings:
+        """Return the conditions for a temporal property or a property of quiescent states.
 
-        Raises ``ModelMistake`` where a formula depends on the number of nodes.
+        Raises ``ModelMistake`` if the formula depends on the number of nodes.
         """
-        if isinstance(one, Property):
-            return AtRest(self._model, self._rules, one)
-        return Endings(self._model, self._rules, self._measures, claim_for_every_n(self._model, one))
+        if isinstance(prop, Property):
+            return AtRest(self._model, self._rules, prop)
+        return Endings(self._model, self._rules, self._measures, claim_for_every_n(self._model, prop))
 
-    def prove(self, name: str, endings: Endings) -> EndProof:
-        """The proof of the property with this name. Raises ``NotShown``."""
+    def prove(self, name: str, conditions: Endings) -> EndProof:
+        """Prove the property called ``name``. Raises ``NotProved``."""
         lemmas = [*self._lemmas(name), *self._held]
-        answers = [self._answer(question, lemmas) for question in endings.questions]
-        used = list(dict.fromkeys(lemma for _, few in answers for lemma in few))
-        found = kept(self._rules, used, lemmas, self._answers)
-        if isinstance(found, Gap):
-            step = next(one for one in (self._rules.initially, *self._rules.steps) if one.name == found.step)
-            broken = [step.guard, *found.lemma.broken_after(step)]
-            problem = f'step {step.name} may violate the lemma "{found.lemma.said}"'
-            raise self._not_shown(problem, broken, () if step.is_first else lemmas)
-        return EndProof(endings, answers, found)
+        discharged = [self._answer(vc, lemmas) for vc in conditions.questions]
+        used = list(dict.fromkeys(lemma for _, core in discharged for lemma in core))
+        result = kept(self._rules, used, lemmas, self._answers)
+        if isinstance(result, Gap):
+            step = next(step for step in (self._rules.initially, *self._rules.steps) if step.name == result.step)
+            violation = [step.guard, *result.lemma.broken_after(step)]
+            problem = f'step {step.name} may violate the lemma "{result.lemma.said}"'
+            raise self._not_shown(problem, violation, () if step.is_first else lemmas)
+        return EndProof(conditions, discharged, result)
 
-    def _answer(self, question: Question, lemmas: Sequence[Lemma]) -> tuple[Question, Sequence[Lemma]]:
-        """The question that was answered, and the lemmas that do so. Raises ``NotShown``."""
-        for one in (question.easier, question):
-            if one is not None and (used := self._answers.excluding(one.formulas, lemmas)) is not None:
-                return one, used
-        raise self._not_shown(question.problem, question.formulas, lemmas)
+    def _answer(self, vc: Question, lemmas: Sequence[Lemma]) -> tuple[Question, Sequence[Lemma]]:
+        """Return the variant of ``vc`` that was refuted, and the lemmas used. Raises ``NotProved``."""
+        for variant in (vc.easier, vc):
+            if variant is not None and (used := self._answers.excluding(variant.formulas, lemmas)) is not None:
+                return variant, used
+        raise self._not_shown(vc.problem, vc.formulas, lemmas)
 
     def _not_shown(self, problem: str, formulas: Sequence[Term], lemmas: Sequence[Lemma]) -> NotShown:
-        """What to say where nothing is found that excludes something."""
         state = state_with(self._rules, formulas, lemmas)
-        where = f"{state}; all else is as it begins" if state else "all is as it begins"
-        told = "" if state is None else f". In such a state, {where}"
-        return NotShown(f"{problem}, and no lemma rules this out{told}")
+        details = f"{state}; all else is as it begins" if state else "all is as it begins"
+        example = "" if state is None else f". In such a state, {details}"
+        return NotShown(f"{problem}, and no lemma rules this out{example}")
 
     def told(self, proof: EndProof) -> list[str]:
-        """What a proof rests on, in words: measures in their order, then lemmas."""
-        measures = [f"measure: {one.said}" for one in proof.endings.measures]
-        return [*measures, *dict.fromkeys(f"lemma: {one.said}" for one in proof.lemmas)]
+        """Describe the measures of a proof in order, and then its lemmas."""
+        measures = [f"measure: {measure.said}" for measure in proof.endings.measures]
+        return [*measures, *dict.fromkeys(f"lemma: {lemma.said}" for lemma in proof.lemmas)]
 
     def validate(self, proof: EndProof) -> str:
-        """Which checks a proof and its formulas have passed, in words. Raises ``NotValidated``."""
-        told = self._validate(proof.endings, [*proof.lemmas])
+        """Run translation validation, and describe the checks that passed. Raises ``NotValidated``."""
+        summary = self._validate(proof.endings, [*proof.lemmas])
         self._validator.sampled.check_lemmas([*proof.lemmas])
-        return told
+        return summary
 
-    def _validate(self, endings: Endings, lemmas: Sequence[Lemma]) -> str:
-        told = self._validator.check(endings.claims, lemmas, endings.ends)
-        check_endings(self._validator.sampled, endings)
-        return told
+    def _validate(self, conditions: Endings, lemmas: Sequence[Lemma]) -> str:
+        summary = self._validator.check(conditions.claims, lemmas, conditions.ends)
+        check_endings(self._validator.sampled, conditions)
+        return summary
 
     def certificate(self, proof: EndProof, origin: Origin) -> str:
-        """A proof as a text that any solver can check."""
         return certificate_of_runs(self._rules, proof.answers, proof.lemmas, origin)
 
-    def check(self, text: str, one: Property | TemporalProperty, limits: Limits) -> CertificateCheck:
-        """Whether a certificate proves a property, and the model does what it says."""
-        endings = self.endings(one)
-        asked = [
-            one.easier if one.easier and f'(echo "{one.easier.name}")' in text else one for one in endings.questions
+    def check(self, text: str, prop: Property | TemporalProperty, limits: Limits) -> CertificateCheck:
+        """Check that a certificate proves the property, and validate its formulas against the model."""
+        conditions = self.endings(prop)
+        required = [
+            vc.easier if vc.easier and f'(echo "{vc.easier.name}")' in text else vc for vc in conditions.questions
         ]
-        return verify(text, self._rules, None, limits, asked, partial(self._validate, endings))
+        return verify(text, self._rules, None, limits, required, partial(self._validate, conditions))
 
     @cached_property
     def _validator(self) -> Validator:
         return Validator(self._model, self._rules)
 
     def _lemmas(self, name: str) -> list[Lemma]:
-        return [part for one in lemmas_for(self._model, name) for part in self._stated[one]]
+        return [part for method in lemmas_for(self._model, name) for part in self._stated[method]]
 
 
-def claim_for_every_n(model: Model, one: TemporalProperty) -> Formula:
-    """The formula of a property, made without the number of nodes; ``ModelMistake`` where it depends on that."""
-    parameters, known = model.parameters, model._resolved
-    of_nodes = {"n", *(name for name, one in model.declared_parameters.items() if isinstance(one, Setting))}
-    model.__dict__["parameters"] = {name: value for name, value in parameters.items() if name not in of_nodes}
-    model.__dict__["_resolved"] = {}  # what was made of n, such as the nodes
+def claim_for_every_n(model: Model, prop: TemporalProperty) -> Formula:
+    """Build the formula of a property with n hidden. Raises ``ModelMistake`` if it depends on n."""
+    parameters, saved = model.parameters, model._resolved
+    hidden = {"n", *(name for name, param in model.declared_parameters.items() if isinstance(param, Setting))}
+    model.__dict__["parameters"] = {name: value for name, value in parameters.items() if name not in hidden}
+    model.__dict__["_resolved"] = {}  # cached values derived from n, such as the nodes
     try:
-        made = one.formula(model)
-    except ModelMistake as problem:
+        formula = prop.formula(model)
+    except ModelMistake as mistake:
         raise ModelMistake(
-            f"the formula of {one.name} depends on the number of nodes: --engine every-n cannot check it",
+            f"the formula of {prop.name} depends on the number of nodes: --engine every-n cannot check it",
             "speak of nodes in its predicates alone, or use --engine explorer",
-            position_of(one.function),
-        ) from problem
+            position_of(prop.function),
+        ) from mistake
     finally:
-        model.__dict__.update(parameters=parameters, _resolved=known)
-    assert not isinstance(made, LeftOut)
-    return resolved(model, made)
+        model.__dict__.update(parameters=parameters, _resolved=saved)
+    assert not isinstance(formula, LeftOut)
+    return resolved(model, formula)

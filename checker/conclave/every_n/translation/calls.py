@@ -1,4 +1,4 @@
-"""Calls: of the model's functions, of the methods of its variables, and of what Python and the language offer."""
+"""Translates calls of the model's functions, of methods of state variables, and of builtins."""
 
 from __future__ import annotations
 
@@ -44,45 +44,42 @@ if TYPE_CHECKING:
     from conclave.every_n.translation.execution import Execution
 
 LONGEST = 256
-"""A range of more numbers is not written out."""
 
 
-def call(run: Execution, node: core.Call) -> Any:
-    """The value of a call."""
-    callee = run.evaluate(node.callee)
+def call(ctx: Execution, node: core.Call) -> Any:
+    callee = ctx.evaluate(node.callee)
     if callee is ever and not node.keywords:
-        return _ever(run, [run.evaluate(one) for one in node.arguments])
-    is_own = isinstance(callee, FunctionType | Closure) or (isinstance(callee, Method) and callee.place is None)
-    with run.unchanged(callee.place if isinstance(callee, Method) else None):
-        given = run.operands([*node.arguments, *(value for _, value in node.keywords)], may_be_unknown=is_own)
+        return _ever(ctx, [ctx.evaluate(arg) for arg in node.arguments])
+    is_inlined = isinstance(callee, FunctionType | Closure) or (isinstance(callee, Method) and callee.place is None)
+    with ctx.unchanged(callee.place if isinstance(callee, Method) else None):
+        given = ctx.operands([*node.arguments, *(value for _, value in node.keywords)], may_be_unknown=is_inlined)
     count = len(node.arguments)
     return applied(
-        run, callee, given[:count], {name: one for (name, _), one in zip(node.keywords, given[count:], strict=True)}
+        ctx, callee, given[:count], {name: v for (name, _), v in zip(node.keywords, given[count:], strict=True)}
     )
 
 
-def applied(run: Execution, callee: Any, arguments: Sequence[Any], named: Mapping[str, Any]) -> Any:
-    """What something returns if it is called."""
+def applied(ctx: Execution, callee: Any, arguments: Sequence[Any], named: Mapping[str, Any]) -> Any:
     if isinstance(callee, Method) and callee.place is not None:
-        return _of_variable(run, callee.place, callee.name, arguments, named)
+        return _of_variable(ctx, callee.place, callee.name, arguments, named)
     if isinstance(callee, Method):
-        return applied(run, callee.function, [SELF, *arguments], named)
+        return applied(ctx, callee.function, [SELF, *arguments], named)
     if isinstance(callee, FunctionType) and callee in _OF_THE_LANGUAGE:
-        for one in (*arguments, *named.values()):
-            if isinstance(one, ModelMistake):
-                raise one
-        return _with(_OF_THE_LANGUAGE[callee], run, *arguments[1:], **named)
+        for arg in (*arguments, *named.values()):
+            if isinstance(arg, ModelMistake):
+                raise arg
+        return _with(_OF_THE_LANGUAGE[callee], ctx, *arguments[1:], **named)
     if isinstance(callee, FunctionType | Closure):
-        return run.call(callee, arguments, named)
+        return ctx.call(callee, arguments, named)
     if isinstance(callee, domains.Record) and not arguments:
-        return _record(run.kind(callee), named)
-    if is_computed(callee) and not named and all(type(one) is int for one in arguments):
+        return _record(ctx.kind(callee), named)
+    if is_computed(callee) and not named and all(type(arg) is int for arg in arguments):
         return _computed(callee, arguments)
     raise Untranslatable
 
 
 def _with(function: Callable[..., Any], *arguments: Any, **named: Any) -> Any:
-    """Call a translation with the author's arguments: one that it does not take is refused."""
+    """Call a translation function with the model's arguments, and refuse arguments that it does not accept."""
     try:
         inspect.signature(function).bind(*arguments, **named)
     except TypeError:
@@ -92,133 +89,141 @@ def _with(function: Callable[..., Any], *arguments: Any, **named: Any) -> Any:
 
 def _computed(function: Callable[..., Any], arguments: Sequence[int]) -> int:
     try:
-        found = function(*arguments)
+        value = function(*arguments)
     except (ArithmeticError, TypeError, ValueError):
         raise Untranslatable("which fails") from None
-    if type(found) is not int:
+    if type(value) is not int:
         raise Untranslatable("which is no whole number")
-    return found
+    return value
 
 
 def _record(kind: RecordKind, fields: Mapping[str, Any]) -> Any:
     if not fields.keys() <= kind.fields.keys():
         raise Untranslatable("with a field that the record does not have")
-    found: list[Term] = []
-    for name, of in kind.fields.items():
-        found += parts_of(of, fields[name]) if name in fields else [as_term(one.first) for one in of.parts]
-    return kind.value(found)
+    parts: list[Term] = []
+    for name, field_kind in kind.fields.items():
+        parts += (
+            parts_of(field_kind, fields[name]) if name in fields else [as_term(part.first) for part in field_kind.parts]
+        )
+    return kind.value(parts)
 
 
-def _ever(run: Execution, of: Sequence[Any]) -> Elements:
-    """What a variable of a node has held so far, or several of one node at the same time."""
-    vocabulary = run.vocabulary
-    if not run.looks_only or not of or not all(_is_of_node(run, one) and one.keys[0].eq(of[0].keys[0]) for one in of):
+def _ever(ctx: Execution, args: Sequence[Any]) -> Elements:
+    """Translate ``ever(...)``: the values that one or several variables of a node have held at the same time."""
+    vocabulary = ctx.vocabulary
+    if (
+        not ctx.looks_only
+        or not args
+        or not all(_is_of_node(ctx, arg) and arg.keys[0].eq(args[0].keys[0]) for arg in args)
+    ):
         raise Untranslatable(remedy="in a lemma, write ever(self.term[i], self.vote[i]): whole variables of one node")
-    if len({one.leaf.variable for one in of}) < len(of):
+    if len({arg.leaf.variable for arg in args}) < len(args):
         raise Untranslatable("which names a variable twice")
-    history = history_of([one.leaves for one in of])
+    history = history_of([arg.leaves for arg in args])
     vocabulary.histories[history.leaf.name] = history
-    kind = of[0].kind.bare if len(of) == 1 else RecordKind("ever", {one.leaf.variable: one.kind.bare for one in of})
-    return Elements(
-        kind, lambda one: z3.And(kind.holds(one), history.leaf(*of[0].keys, *parts_of(kind, one))), is_set=True
+    kind = (
+        args[0].kind.bare if len(args) == 1 else RecordKind("ever", {arg.leaf.variable: arg.kind.bare for arg in args})
     )
+    return Elements(kind, lambda v: z3.And(kind.holds(v), history.leaf(*args[0].keys, *parts_of(kind, v))), is_set=True)
 
 
-def _is_of_node(run: Execution, place: Any) -> bool:
-    if not isinstance(place, Place) or not place.is_value or place.leaf.keys != (run.vocabulary.kind_of_nodes,):
+def _is_of_node(ctx: Execution, place: Any) -> bool:
+    if not isinstance(place, Place) or not place.is_value or place.leaf.keys != (ctx.vocabulary.kind_of_nodes,):
         return False
-    return bool(place.leaves == run.vocabulary.attribute(place.leaf.variable).leaves)
+    return bool(place.leaves == ctx.vocabulary.attribute(place.leaf.variable).leaves)
 
 
 # The methods of variables.
 
 
-def _of_variable(run: Execution, place: Place, name: str, arguments: Sequence[Any], named: Mapping[str, Any]) -> Any:
+def _of_variable(ctx: Execution, place: Place, name: str, arguments: Sequence[Any], named: Mapping[str, Any]) -> Any:
     methods = (
         _OF_NETWORKS if place.leaf.is_network else _OF_SETS if place.is_set else _OF_QUEUES if place.is_queue else {}
     )
     if name not in methods:
         raise Untranslatable
-    return _with(methods[name], run, place if name == "copy" else variables.changeable(place), *arguments, **named)
+    return _with(methods[name], ctx, place if name == "copy" else variables.changeable(place), *arguments, **named)
 
 
 def _link(network: Place, source: Any, target: Any) -> Place:
     return replace(network, keys=(variables.next_key(network, source), variables.next_key(network, target)))
 
 
-def _send(run: Execution, network: Place, /, source: Any, target: Any, message: Any) -> None:
+def _send(ctx: Execution, network: Place, /, source: Any, target: Any, message: Any) -> None:
     leaf, ends = network.leaf, _link(network, source, target).keys
-    keys, variable = (*ends, *parts_of(network.kind, message)), run.vocabulary.attribute(leaf.variable)
+    keys, variable = (*ends, *parts_of(network.kind, message)), ctx.vocabulary.attribute(leaf.variable)
     if variable.ends:
-        run.demand(variable.has_link(*ends))
-    arrives = z3.And(is_up(run, ends[1]), of_model(run, "reaches", *ends))
-    sent = once_more(leaf, run.writes.get(leaf.name, ()), keys)
-    if sent is not TRUE:
-        run.touch(leaf, keys)
-    run.write(leaf, Write(z3.And(run.path, arrives), keys, sent))
+        ctx.demand(variable.has_link(*ends))
+    arrives = z3.And(is_up(ctx, ends[1]), of_model(ctx, "reaches", *ends))
+    new_value = once_more(leaf, ctx.writes.get(leaf.name, ()), keys)
+    if new_value is not TRUE:
+        ctx.touch(leaf, keys)
+    ctx.write(leaf, Write(z3.And(ctx.path, arrives), keys, new_value))
 
 
-def _between(run: Execution, network: Place, /, source: Any, target: Any) -> Elements:
-    return variables.contents(run, _link(network, source, target))
+def _between(ctx: Execution, network: Place, /, source: Any, target: Any) -> Elements:
+    return variables.contents(ctx, _link(network, source, target))
 
 
-def _remove(run: Execution, of: Place, element: Any, /) -> None:
-    run.demand(term(variables.contains(run, of, element)))  # otherwise it is a model error
-    variables.include(run, of, element, FALSE)
+def _remove(ctx: Execution, place: Place, element: Any, /) -> None:
+    ctx.demand(term(variables.contains(ctx, place, element)))  # otherwise it is a model error
+    variables.include(ctx, place, element, FALSE)
 
 
 _OF_NETWORKS: dict[str, Callable[..., Any]] = {
     "send": _send,
     "between": _between,
-    "count": lambda run, network, /, source, target: length(run, _between(run, network, source, target)),
-    "drop": lambda run, network, /, source, target: variables.clear(run, _link(network, source, target)),
+    "count": lambda ctx, network, /, source, target: length(ctx, _between(ctx, network, source, target)),
+    "drop": lambda ctx, network, /, source, target: variables.clear(ctx, _link(network, source, target)),
 }
 _OF_SETS: dict[str, Callable[..., Any]] = {
-    "add": lambda run, of, element, /: variables.include(run, of, element, TRUE),
-    "discard": lambda run, of, element, /: variables.include(run, of, element, FALSE),
+    "add": lambda ctx, place, element, /: variables.include(ctx, place, element, TRUE),
+    "discard": lambda ctx, place, element, /: variables.include(ctx, place, element, FALSE),
     "remove": _remove,
-    "clear": lambda run, of, /: variables.clear(run, of),
-    "copy": lambda run, of, /: variables.loaded(run, of),
+    "clear": lambda ctx, place, /: variables.clear(ctx, place),
+    "copy": lambda ctx, place, /: variables.loaded(ctx, place),
 }
-_OF_QUEUES: dict[str, Callable[..., Any]] = {"append": lambda run, of, element, /: queues.append(run, of, element)}
+_OF_QUEUES: dict[str, Callable[..., Any]] = {
+    "append": lambda ctx, place, element, /: queues.append(ctx, place, element)
+}
 
 
-# What all models have.
+# Methods that all models have.
 
 
-def of_model(run: Execution, name: str, *arguments: Term) -> Term:
-    """What a method of the model says that not every model has; true where there is none."""
-    function = run.vocabulary.attribute(name)
+def of_model(ctx: Execution, name: str, *arguments: Term) -> Term:
+    """Translate a call of an optional predicate of the model. It is true if the model does not define it."""
+    function = ctx.vocabulary.attribute(name)
     if function is None:
         return TRUE
-    with run.looking():
-        found = run.call(function, [SELF, *arguments]) if isinstance(function, FunctionType) else None
-    if not is_truth(found):
+    with ctx.looking():
+        value = ctx.call(function, [SELF, *arguments]) if isinstance(function, FunctionType) else None
+    if not is_truth(value):
         raise Untranslatable(what=f"{name}, which does not always return a truth value,")
-    return as_term(found)
+    return as_term(value)
 
 
-def is_up(run: Execution, /, party: Any) -> Term:
-    """Whether a node or another party takes steps and gets messages."""
-    parties, party = run.vocabulary.parties, term(party)
+def is_up(ctx: Execution, /, party: Any) -> Term:
+    """Return the condition that a node or external process is up, so that it takes steps and receives messages."""
+    parties, party = ctx.vocabulary.parties, term(party)
     if parties is None:
-        return of_model(run, "is_alive", party)
-    told = run.vocabulary.attribute("party_is_up")
-    is_party_up = TRUE if told is None else as_term(run.read(told.leaves[0], (party,)))
-    with run.filtered(z3.Not(parties.holds(party))):
-        return z3.If(parties.holds(party), is_party_up, of_model(run, "is_alive", party))
+        return of_model(ctx, "is_alive", party)
+    up_flags = ctx.vocabulary.attribute("party_is_up")
+    is_party_up = TRUE if up_flags is None else as_term(ctx.read(up_flags.leaves[0], (party,)))
+    with ctx.filtered(z3.Not(parties.holds(party))):
+        return z3.If(parties.holds(party), is_party_up, of_model(ctx, "is_alive", party))
 
 
-def _disconnect(run: Execution, /, node: Any, source: Any = None) -> None:
-    """Everything is lost that is on its way to a node, or only what comes from one other."""
-    if is_term(source) and z3.is_int(source) and not run.is_certain(source != NOBODY, is_here=True):
+def _disconnect(ctx: Execution, /, node: Any, source: Any = None) -> None:
+    """Drop all messages in transit to ``node``, or only those from ``source``."""
+    if is_term(source) and z3.is_int(source) and not ctx.is_certain(source != NOBODY, is_here=True):
         raise Untranslatable("whose source may be None", "test that before, with if")
-    for net in run.vocabulary.variables.values():
+    for net in ctx.vocabulary.variables.values():
         if isinstance(net, Variable) and net.leaves[0].is_network:
             ends = net.leaves[0].keys[0]
-            sender = run.fresh("source", ends) if source is None else source
-            everybody = (Round(sender, ends.holds(sender)),) if source is None else ()
-            variables.clear(run, _link(Place(net.leaves, net.kind), sender, node), everybody)
+            sender = ctx.fresh("source", ends) if source is None else source
+            all_senders = (Round(sender, ends.holds(sender)),) if source is None else ()
+            variables.clear(ctx, _link(Place(net.leaves, net.kind), sender, node), all_senders)
 
 
 _OF_THE_LANGUAGE: dict[Any, Callable[..., Any]] = {
@@ -227,54 +232,53 @@ _OF_THE_LANGUAGE: dict[Any, Callable[..., Any]] = {
     runs: timers_run,
     count_down: run_down,
 }
-"""Functions whose first argument is the model, and whose Python is not translated."""
+"""Functions of the language that have a built-in translation. Their first argument is the model."""
 
 
 # Builtins.
 
 
-def builtin(run: Execution, node: core.Builtin) -> Any:
-    """The value of a function of Python or of the language."""
+def builtin(ctx: Execution, node: core.Builtin) -> Any:
     if node.name not in BUILTINS:
         raise Untranslatable
-    return BUILTINS[node.name](run, *node.arguments)
+    return BUILTINS[node.name](ctx, *node.arguments)
 
 
-def _when(run: Execution, condition: core.Expression) -> None:
-    found = run.condition(condition)
-    if run.looks_only:
+def _when(ctx: Execution, condition: core.Expression) -> None:
+    guard = ctx.condition(condition)
+    if ctx.looks_only:
         raise Untranslatable(remedy="write it as a statement of its own", what="when(...) inside of a condition")
-    run.demand(found)
+    ctx.demand(guard)
 
 
-def _for_effects(run: Execution, value: core.Expression) -> None:
-    run.value(value)
+def _for_effects(ctx: Execution, value: core.Expression) -> None:
+    ctx.value(value)
 
 
-def _len(run: Execution, collection: core.Expression) -> Any:
-    of = run.evaluate(collection)
-    if isinstance(of, Place) and of.is_queue and of.held is None:
-        return queues.length(run, of)
-    of = run.loaded(of)
-    if isinstance(of, Repeated):
-        return of.length
-    if isinstance(of, OneOf):
-        again = [z3.Or([term(equal(run, one, other)) for other in of[:k]]) for k, one in enumerate(of)]
-        return z3.simplify(z3.Sum(z3.IntVal(0), *(z3.If(twice, 0, 1) for twice in again)))
-    if is_sequence(of):
-        return len(of)
-    if not isinstance(of, Elements) and not is_array(of):
+def _len(ctx: Execution, collection: core.Expression) -> Any:
+    items = ctx.evaluate(collection)
+    if isinstance(items, Place) and items.is_queue and items.held is None:
+        return queues.length(ctx, items)
+    items = ctx.loaded(items)
+    if isinstance(items, Repeated):
+        return items.length
+    if isinstance(items, OneOf):
+        duplicates = [z3.Or([term(equal(ctx, a, b)) for b in items[:k]]) for k, a in enumerate(items)]
+        return z3.simplify(z3.Sum(z3.IntVal(0), *(z3.If(is_duplicate, 0, 1) for is_duplicate in duplicates)))
+    if is_sequence(items):
+        return len(items)
+    if not isinstance(items, Elements) and not is_array(items):
         raise Untranslatable
-    return length(run, array_elements(run, of) if is_array(of) else of)
+    return length(ctx, array_elements(ctx, items) if is_array(items) else items)
 
 
-def _abs(run: Execution, value: core.Expression) -> Any:
-    found = number(run.value(value))
-    return z3.If(found < 0, -found, found) if is_term(found) else abs(found)
+def _abs(ctx: Execution, value: core.Expression) -> Any:
+    operand = number(ctx.value(value))
+    return z3.If(operand < 0, -operand, operand) if is_term(operand) else abs(operand)
 
 
-def _range(run: Execution, *bounds: core.Expression) -> Any:
-    start, stop, step = map(number, run.operands(bounds))
+def _range(ctx: Execution, *bounds: core.Expression) -> Any:
+    start, stop, step = map(number, ctx.operands(bounds))
     if is_term(step) or step == 0:
         raise Untranslatable("whose step is no constant other than 0")
     if not is_term(start) and not is_term(stop) and len(range(start, stop, step)[: LONGEST + 1]) <= LONGEST:
@@ -284,9 +288,9 @@ def _range(run: Execution, *bounds: core.Expression) -> Any:
     return all_of(Kind("number", z3.IntSort(), term(start), term(stop)))
 
 
-def _text(run: Execution, values: core.Expression, formats: core.Expression) -> object:
-    """A string that is only good for printing."""
-    run.value(values)
+def _text(ctx: Execution, values: core.Expression, formats: core.Expression) -> object:
+    """Return an opaque value, since a formatted string can only be printed."""
+    ctx.value(values)
     return object()
 
 
@@ -295,9 +299,9 @@ BUILTINS: dict[str, Callable[..., Any]] = {
     "within": _for_effects,  # a proof need not end at the horizon
     "len": _len,
     "abs": _abs,
-    "int": lambda run, value: number(run.value(value)),
+    "int": lambda ctx, value: number(ctx.value(value)),
     "range": _range,
     "print": _for_effects,
     "text": _text,
 }
-"""Those of ``library.BUILTINS`` that formulas have. All others are refused."""
+"""The translations of ``library.BUILTINS``. Builtins that are not listed are refused."""

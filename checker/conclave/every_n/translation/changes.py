@@ -1,4 +1,4 @@
-"""What a step writes, and what a variable holds afterwards."""
+"""Symbolic writes, and the value of a state variable after a sequence of them."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ Keys = tuple[Term, ...]
 
 @dataclass(frozen=True, eq=False)
 class Round:
-    """The variable of a loop: it takes all values of a type for which ``inside`` is true, in rounds of their own."""
+    """The variable of a loop, which has one iteration for each value that satisfies ``in_range``."""
 
     variable: Term
     inside: Term
@@ -23,9 +23,9 @@ class Round:
 
 @dataclass(frozen=True, eq=False)
 class Write:
-    """``value`` is written at ``keys`` if ``condition`` is true, in every round of some loops at once.
+    """A conditional write of ``value`` at ``keys``, done in parallel for all values of ``loop_vars``.
 
-    position: the statement that does so. enabled: what the step has demanded before.
+    ``enabled`` is the guard that the step had accumulated before the write.
     """
 
     condition: Term
@@ -36,22 +36,21 @@ class Write:
     enabled: Term = TRUE
 
     def at(self, keys: Keys) -> tuple[Term, Term]:
-        """Whether it writes at ``keys``, and what."""
-        variables = {one.variable.get_id() for one in self.rounds}
-        told: dict[int, tuple[Term, Term]] = {}
-        conditions = [self.condition, *(one.inside for one in self.rounds)]
+        """Return the condition under which the write hits ``keys``, and the value written there."""
+        variables = {loop.variable.get_id() for loop in self.rounds}
+        bindings: dict[int, tuple[Term, Term]] = {}
+        conditions = [self.condition, *(loop.inside for loop in self.rounds)]
         for place, key in zip(self.keys, keys, strict=True):
-            if place.get_id() in variables - told.keys():
-                told[place.get_id()] = place, key
+            if place.get_id() in variables - bindings.keys():
+                bindings[place.get_id()] = place, key
             else:
                 conditions.append(place == key)
-        hit = z3.substitute(z3.And(conditions), *told.values())
-        rest = [one.variable for one in self.rounds if one.variable.get_id() not in told]
-        return (z3.Exists(rest, hit) if rest else hit), z3.substitute(self.value, *told.values())
+        hit = z3.substitute(z3.And(conditions), *bindings.values())
+        rest = [loop.variable for loop in self.rounds if loop.variable.get_id() not in bindings]
+        return (z3.Exists(rest, hit) if rest else hit), z3.substitute(self.value, *bindings.values())
 
 
 def value_after(leaf: Leaf, writes: Sequence[Write], keys: Keys) -> Term:
-    """What a variable holds at ``keys`` after some writes, one after the other."""
     value = leaf(*keys)
     for write in writes:
         hit, new = write.at(keys)
@@ -62,7 +61,7 @@ def value_after(leaf: Leaf, writes: Sequence[Write], keys: Keys) -> Term:
 
 @dataclass(frozen=True, eq=False)
 class Access:
-    """A place that was read, or written with ``value``. It is so only if ``path`` is true."""
+    """A read (``value`` is None) or a write, which happens under the path condition ``path``."""
 
     leaf: Leaf
     keys: Keys
@@ -71,20 +70,19 @@ class Access:
 
 
 def rounds_are_apart(variable: Term, accesses: Sequence[Access]) -> bool:
-    """Whether it makes no difference in which order the rounds of a loop come, and none reads what another one wrote.
+    """Return whether the iterations of a loop commute and none reads another's writes, by a syntactic test.
 
-    That is so where each has places of its own, told by its variable. It is so, too, where nothing is read, and one
-    and the same value is written everywhere. The accesses are those of all rounds to one variable of the model.
+    This holds if the loop variable is a key of every access, or if nothing is read and all writes store the same value.
+    ``accesses`` are those of the loop body to one state variable.
     """
-    written = [one.value for one in accesses if one.value is not None]
+    written = [access.value for access in accesses if access.value is not None]
     if not written:
         return True
-    if any(all(one.keys[k].eq(variable) for one in accesses) for k in range(len(accesses[0].leaf.keys))):
+    if any(all(access.keys[k].eq(variable) for access in accesses) for k in range(len(accesses[0].leaf.keys))):
         return True
     is_same = all(value.eq(written[0]) and not mentions(value, variable) for value in written)
     return len(written) == len(accesses) and is_same
 
 
 def mentions(formula: Term, variable: Term) -> bool:
-    """Whether a constant occurs in a formula."""
-    return any(one.eq(variable) for one in within(formula))
+    return any(term.eq(variable) for term in within(formula))

@@ -1,4 +1,4 @@
-"""Numbers of elements. Formulas leave them open, and know whether there are any, several, or a majority."""
+"""Cardinalities. They are havoc values, of which only the tests for any, several and a majority are exact."""
 
 from __future__ import annotations
 
@@ -14,15 +14,12 @@ from conclave.every_n.translation.signature import N, Term, is_term, known, with
 from conclave.smt.solvers import check
 
 EFFORT = 100_000
-"""What Z3 may do to see what a comparison asks of a number."""
+"""Z3's resource limit for classifying a comparison with a cardinality."""
 
 
 @dataclass(frozen=True, eq=False)
 class Count:
-    """What is known of a number of elements: whether there are any, or several; of nodes, whether these are most.
-
-    parameters: the variables of the loops that it depends on.
-    """
+    """The exact tests on a cardinality, as a function of the loop variables ``parameters``."""
 
     parameters: Sequence[Term]
     is_any: Term
@@ -30,64 +27,62 @@ class Count:
     is_majority: Term | None = None
 
 
-def number_of(run: Machine, elements: Sequence[Term], holds: Term, may_repeat: bool) -> Term:
-    """For how many values of some variables a formula is true: an open number, and what is known of it."""
-    vocabulary = run.vocabulary
-    number, node = run.anything(z3.IntSort()), vocabulary.kind_of_nodes
+def number_of(ctx: Machine, elements: Sequence[Term], condition: Term, may_repeat: bool) -> Term:
+    """Return a havoc value for the number of ``elements`` that satisfy ``condition``, and record its tests."""
+    vocabulary = ctx.vocabulary
+    number, node = ctx.anything(z3.IntSort()), vocabulary.kind_of_nodes
     are_nodes = len(elements) == 1 and not may_repeat and vocabulary.kind_of(elements[0]) is node
     are_nodes = are_nodes and known(z3.And(node.low == 0, node.high == N)) is True
-    others = [run.fresh("other", vocabulary.kinds[str(one)]) for one in elements]
-    pairs = list(zip(elements, others, strict=True))
-    are_two = z3.And(holds, z3.substitute(holds, *pairs), z3.Or([one != other for one, other in pairs]))
+    second_elements = [ctx.fresh("other", vocabulary.kinds[str(a)]) for a in elements]
+    pairs = list(zip(elements, second_elements, strict=True))
+    are_two = z3.And(condition, z3.substitute(condition, *pairs), z3.Or([a != b for a, b in pairs]))
     vocabulary.counts[number.decl().name()] = Count(
         number.children(),
-        z3.Exists(list(elements), holds),
-        None if may_repeat else z3.Exists([*elements, *others], are_two),
-        most(elements[0], holds) if are_nodes else None,
+        z3.Exists(list(elements), condition),
+        None if may_repeat else z3.Exists([*elements, *second_elements], are_two),
+        most(elements[0], condition) if are_nodes else None,
     )
     return number
 
 
-def count_of(run: Machine, value: object) -> Count | None:
-    """What is known of a value if it is a number of elements, in the round of the loops that it is about."""
+def count_of(ctx: Machine, value: object) -> Count | None:
+    """Return the tests of ``value``, instantiated for its loop iteration, or None if it is not a cardinality."""
     term: Term = value
-    found = run.vocabulary.counts.get(term.decl().name()) if is_term(value) and z3.is_app(term) else None
-    if found is None:
+    recorded = ctx.vocabulary.counts.get(term.decl().name()) if is_term(value) and z3.is_app(term) else None
+    if recorded is None:
         return None
-    pairs = list(zip(found.parameters, term.children(), strict=True))
-    said = (found.is_any, found.is_several, found.is_majority)
-    return Count(term.children(), *(None if one is None else z3.substitute(one, *pairs) for one in said))
+    pairs = list(zip(recorded.parameters, term.children(), strict=True))
+    tests = (recorded.is_any, recorded.is_several, recorded.is_majority)
+    return Count(term.children(), *(None if test is None else z3.substitute(test, *pairs) for test in tests))
 
 
-def known_counts(run: Machine, value: Term) -> Iterator[Term]:
-    """What is known of the numbers of elements that a value is made of."""
-    for number, count in _counts_in(run, value):
+def known_counts(ctx: Machine, value: Term) -> Iterator[Term]:
+    for number, count in _counts_in(ctx, value):
         yield z3.And(number >= 0, (number > 0) == count.is_any)
 
 
-def counted(run: Machine, comparison: Term) -> Term:
-    """A comparison with a number of elements: exact for any, several and a majority; otherwise left open."""
-    number, found = next(_counts_in(run, comparison), (None, None))
-    if number is None or found is None:
+def counted(ctx: Machine, comparison: Term) -> Term:
+    """Translate a comparison with a cardinality: exactly for any, several and a majority, otherwise as havoc."""
+    number, tests = next(_counts_in(ctx, comparison), (None, None))
+    if number is None or tests is None:
         return comparison
-    asked_of = ((number > 0, found.is_any), (number > 1, found.is_several), (2 * number > N, found.is_majority))
-    for question, answer in asked_of:
-        for asked, told in () if answer is None else ((question, answer), (z3.Not(question), z3.Not(answer))):
-            if _are_same(comparison, asked, number):
-                run.vocabulary.has_majorities |= answer is found.is_majority
-                return told
-    return run.witness(run.anything(z3.BoolSort()), Exactly(comparison))
+    known_tests = ((number > 0, tests.is_any), (number > 1, tests.is_several), (2 * number > N, tests.is_majority))
+    for test, meaning in known_tests:
+        for form, exact in () if meaning is None else ((test, meaning), (z3.Not(test), z3.Not(meaning))):
+            if _are_same(comparison, form, number):
+                ctx.vocabulary.has_majorities |= meaning is tests.is_majority
+                return exact
+    return ctx.witness(ctx.anything(z3.BoolSort()), Exactly(comparison))
 
 
-def _counts_in(run: Machine, term: Term) -> Iterator[tuple[Term, Count]]:
-    for one in within(term, is_deep=False) if run.vocabulary.counts else ():
-        if (count := count_of(run, one)) is not None:
-            yield one, count
+def _counts_in(ctx: Machine, term: Term) -> Iterator[tuple[Term, Count]]:
+    for part in within(term, is_deep=False) if ctx.vocabulary.counts else ():
+        if (count := count_of(ctx, part)) is not None:
+            yield part, count
 
 
-def _are_same(one: Term, other: Term, number: Term) -> bool:
-    """Whether two comparisons say the same of a number of elements."""
+def _are_same(a: Term, b: Term, number: Term) -> bool:
     solver = z3.SimpleSolver()
     solver.set("rlimit", EFFORT)
-    solver.add(number >= 0, N > 0, one != other)
+    solver.add(number >= 0, N > 0, a != b)
     return bool(check(solver) == z3.unsat)

@@ -1,6 +1,6 @@
-"""What the translation leaves for its validation: the branches that it took, and what its open values stand for.
+"""Hints for translation validation: the branches that were translated, and witnesses for havoc values.
 
-No proof uses any of this. A wrong witness makes validation fail, and never succeed.
+Proofs do not use them. A wrong witness can make validation fail, but never succeed.
 """
 
 from __future__ import annotations
@@ -15,15 +15,15 @@ from conclave.base.errors import Position
 from conclave.every_n.translation.signature import Term
 
 ROOM = z3.Int("room")
-"""The capacity of links for which the model gives none."""
+"""The capacity of links for which the model declares none."""
 
 
 @dataclass(frozen=True, eq=False)
 class Branch:
-    """Code that Python executes if ``condition`` is true, for some values of the constants in it.
+    """Code that Python executes if ``condition`` is satisfied by some values of its constants.
 
-    site: what the copies of this code have in common, one for each call of its function.
-    is_code: it is not only one outcome of a comparison.
+    ``site``: identifies the code across its inlined copies.
+    ``is_code``: False if the branch is only one outcome of a comparison.
     """
 
     condition: Term
@@ -34,16 +34,16 @@ class Branch:
 
 @dataclass(frozen=True, eq=False)
 class Exactly:
-    """An open value is a term."""
+    """The havoc value equals a term."""
 
     value: Term
 
 
 @dataclass(frozen=True, eq=False)
 class Summed:
-    """An open value is the sum of ``weight`` over all values of some variables that meet a condition.
+    """The havoc value is the sum of ``weight`` over all values of ``variables`` that satisfy ``condition``.
 
-    most: an upper bound, if it is a number of elements and one is known.
+    ``upper_bound``: a bound on the sum, if it is a cardinality and a bound is known.
     """
 
     variables: Sequence[Term]
@@ -54,7 +54,7 @@ class Summed:
 
 @dataclass(frozen=True, eq=False)
 class Chosen:
-    """An open value is a value of a variable that meets a condition."""
+    """The havoc value is some value of ``variable`` that satisfies ``condition``."""
 
     variable: Term
     condition: Term
@@ -62,7 +62,7 @@ class Chosen:
 
 @dataclass(frozen=True, eq=False)
 class Recurrence:
-    """An open value is a term that may speak of the same value in earlier rounds of a loop."""
+    """The havoc value equals a term that may refer to its value in earlier iterations of a loop."""
 
     value: Term
 
@@ -72,7 +72,7 @@ Meaning = Exactly | Summed | Chosen | Recurrence
 
 @dataclass(frozen=True, eq=False)
 class Witness:
-    """What an open value is in Python. parameters: the variables of the loops that it depends on."""
+    """The value that a havoc value has in Python, as a function of the loop variables ``parameters``."""
 
     parameters: Sequence[Term]
     meaning: Meaning
@@ -80,7 +80,7 @@ class Witness:
 
 @dataclass(frozen=True, eq=False)
 class Claim:
-    """A formula that is true only in states in which a predicate of the model returns ``value``."""
+    """A formula that holds only in states in which the model's predicate ``function`` returns ``value``."""
 
     formula: Term
     function: Callable[..., Any]

@@ -1,6 +1,7 @@
-"""Functions in the core language, executed on a state of which nothing is known: calls are inlined.
+"""Symbolic execution of the core language on an arbitrary state, with all calls inlined.
 
-Each class of node has one entry in ``NODES``. It translates the node with all its fields, or refuses it by name.
+``NODES`` has one entry per node class, which either translates the node with all its fields or refuses it by name. The
+functions in that table take the translator as ``ctx``.
 """
 
 from __future__ import annotations
@@ -30,24 +31,22 @@ from conclave.language.domains import Domain
 
 
 class Execution(Machine):
-    """Executes functions one after the other on the same state. Raises ``ModelMistake`` for what formulas lack."""
+    """Executes functions in sequence on one symbolic state. Raises ``ModelMistake`` for untranslatable code."""
 
     def __init__(self, vocabulary: Vocabulary) -> None:
         super().__init__(vocabulary)
         self.frames: list[Frame] = []
-        self.is_declaration = False  # an argument of a declaration is computed, which knows no state
+        self.is_declaration = False  # evaluating an argument of a declaration, which cannot read the state
 
     @property
     def frame(self) -> Frame:
-        """The innermost call."""
         return self.frames[-1]
 
     def kind(self, declared: Domain[Any]) -> Any:
-        """A declared type of values."""
         return kinds.kind_of(self, declared)
 
     def call(self, function: Any, arguments: Sequence[Any], named: Mapping[str, Any] | None = None) -> Any:
-        """What a Python function or an inner one returns."""
+        """Inline a Python function or a closure, and return its merged result."""
         is_inner = isinstance(function, Closure)
         lowered: core.Function = function.function if is_inner else lower(function)
 
@@ -55,26 +54,25 @@ class Execution(Machine):
             return function.defaults[name] if is_inner else expressions.from_python(default_of(lowered, name))
 
         names = bind(lowered, arguments, named or {}, self.position, default)
-        frame, before = Frame(lowered, {**(function.names if is_inner else {}), **names}), self.path
+        frame, path = Frame(lowered, {**(function.names if is_inner else {}), **names}), self.path
         with self.at(lowered):
-            if any(one.function is lowered for one in self.frames):
+            if any(caller.function is lowered for caller in self.frames):
                 raise Untranslatable(what=f"{lowered.name}, which calls itself,")
             self.frames.append(frame)
             self.block(lowered.body)
             self.frames.pop()
             if known(self.path) is not False or not frame.returns:
                 frame.returns.append((self.path, None))
-            self.path, result = before, frame.returns[-1][1]
+            self.path, result = path, frame.returns[-1][1]
             for condition, value in reversed(frame.returns[:-1]):
                 result = choose(self, condition, value, result)
         return result
 
     def apply(self, callee: Any, arguments: Sequence[Any]) -> Any:
-        """What any value returns if it is called."""
         return calls.applied(self, callee, arguments, {})
 
     def block(self, body: Sequence[core.Statement]) -> None:
-        """Execute statements until none can be reached any more."""
+        """Execute statements until the path condition is false."""
         for statement in body:
             keep_going()
             if self.is_over or known(self.path) is False:
@@ -82,7 +80,7 @@ class Execution(Machine):
             self.evaluate(statement)
 
     def evaluate(self, node: core.Node) -> Any:
-        """What a node stands for: a part of the state is a ``Place``, which is not read yet."""
+        """Evaluate a node. A part of the state evaluates to a ``Place``, which is not read yet."""
         with self.at(node):
             if type(node) not in NODES:
                 raise Untranslatable
@@ -90,41 +88,40 @@ class Execution(Machine):
 
     @contextmanager
     def at(self, node: core.Node) -> Iterator[None]:
-        """While a node is evaluated: whatever formulas cannot say is refused with its place and text."""
+        """Attribute translation errors inside the block to the position and text of ``node``."""
         outer, self.node = self.node, node
         try:
             yield
-        except Untranslatable as problem:
-            raise refusal(problem, node) from None
+        except Untranslatable as error:
+            raise refusal(error, node) from None
         except (UnfitValue, z3.Z3Exception):
             raise refusal(Untranslatable("with a value of another type"), node) from None
         self.node = outer
 
     def value(self, node: core.Expression) -> Any:
-        """The value of an expression, read at once where it is a place."""
-        found = self.evaluate(node)
+        """Evaluate an expression, and read it if it is a place."""
+        result = self.evaluate(node)
         with self.at(node):
-            return self.loaded(found)
+            return self.loaded(result)
 
     def loaded(self, value: Any) -> Any:
-        """What a place holds; any other value as it is."""
+        """Read ``value`` if it is a place, and otherwise return it unchanged."""
         return variables.loaded(self, value) if isinstance(value, Place) else value
 
     def condition(self, node: core.Expression) -> Term:
-        """The truth of a condition of the core language."""
         return term(self.value(node))
 
     def collection(self, node: core.Expression) -> Any:
-        """The value of something that is gone through."""
-        found = self.value(node)
-        if isinstance(found, type) and issubclass(found, Enum):
-            return Listed(found)
-        return array_elements(self, found) if is_array(found) else found
+        """Evaluate an expression that is iterated over."""
+        value = self.value(node)
+        if isinstance(value, type) and issubclass(value, Enum):
+            return Listed(value)
+        return array_elements(self, value) if is_array(value) else value
 
     def operands(self, nodes: Sequence[core.Expression], may_be_unknown: bool = False) -> list[Any]:
-        """The values of expressions, from left to right.
+        """Evaluate expressions from left to right.
 
-        may_be_unknown: a name that formulas do not know, or its length, is passed on: that matters only if it is read.
+        With ``may_be_unknown``, an untranslatable local (or its length) is passed on, and fails only when it is read.
         """
         if not nodes:
             return []
@@ -136,12 +133,12 @@ class Execution(Machine):
 
     def _unknown(self, node: core.Expression) -> ModelMistake | None:
         inner = node.arguments[0] if isinstance(node, core.Builtin) and node.name == "len" else node
-        found = self.frame.names.get(inner.name) if isinstance(inner, core.Local) else None
-        return found if isinstance(found, ModelMistake) else None
+        value = self.frame.names.get(inner.name) if isinstance(inner, core.Local) else None
+        return value if isinstance(value, ModelMistake) else None
 
     @contextmanager
     def unchanged(self, operand: Any) -> Iterator[None]:
-        """While later operands are evaluated. Python would see what they do to a collection or record in the state."""
+        """Refuse writes to ``operand`` inside the block if it is a view of the state, as Python would see them."""
         is_view = isinstance(operand, Place) and (
             not operand.is_value or isinstance(operand.kind, RecordKind) or operand.leaf.value.element is not None
         )
@@ -151,19 +148,19 @@ class Execution(Machine):
             raise Untranslatable("in which one operand changes another", "make the call in a statement of its own")
 
 
-def _refuse(why: str, remedy: str = "") -> Callable[[Execution, Any], Any]:
-    def refused(run: Execution, node: core.Node) -> Any:
-        raise Untranslatable(why, remedy) if remedy else Untranslatable(why)
+def _refuse(reason: str, remedy: str = "") -> Callable[[Execution, Any], Any]:
+    def refused(ctx: Execution, node: core.Node) -> Any:
+        raise Untranslatable(reason, remedy) if remedy else Untranslatable(reason)
 
     return refused
 
 
-def _not_in_the_language(run: Execution, node: core.Refused) -> Any:
+def _not_in_the_language(ctx: Execution, node: core.Refused) -> Any:
     raise node.mistake
 
 
 NODES: dict[type[core.Node], Callable[[Execution, Any], Any]] = {
-    core.Constant: lambda run, node: node.value,
+    core.Constant: lambda ctx, node: node.value,
     core.Local: expressions.local,
     core.Outer: expressions.outer,
     core.Super: _refuse("without a method"),
@@ -175,8 +172,8 @@ NODES: dict[type[core.Node], Callable[[Execution, Any], Any]] = {
     core.Unary: expressions.unary,
     core.Binary: expressions.binary,
     core.Compare: expressions.compare,
-    core.Truth: lambda run, node: truth(run, run.value(node.value)),
-    core.Not: lambda run, node: negation(run.value(node.condition)),
+    core.Truth: lambda ctx, node: truth(ctx, ctx.value(node.value)),
+    core.Not: lambda ctx, node: negation(ctx.value(node.condition)),
     core.Junction: expressions.junction,
     core.Conditional: expressions.conditional,
     core.Let: expressions.let,

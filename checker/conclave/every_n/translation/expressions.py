@@ -1,4 +1,4 @@
-"""Expressions other than calls and reductions."""
+"""Translates expressions other than calls and reductions."""
 
 from __future__ import annotations
 
@@ -35,11 +35,11 @@ if TYPE_CHECKING:
     from conclave.every_n.translation.execution import Execution
 
 SMALL = 2
-"""The smallest instances are on both sides of constants up to this one."""
+"""The smallest instances already reach both outcomes of a comparison with a constant up to this value."""
 
 
 def from_python(value: Any) -> Any:
-    """What an object of the model's module or class stands for."""
+    """Convert an object from the model's module or class to a value of the translator."""
     if type(value) in (tuple, list, range, set, frozenset) and len(value) <= 4096:
         if isinstance(value, set | frozenset):
             return OneOf(map(from_python, sorted(value, key=repr)))
@@ -48,50 +48,47 @@ def from_python(value: Any) -> Any:
 
 
 class _Foreign:
-    """An object that would be taken for something else."""
+    """Wraps a tuple that would otherwise be mistaken for a value of the translator."""
 
     def __init__(self, value: object) -> None:
         self.value = value
 
 
-def local(run: Execution, node: core.Local) -> Any:
-    """The value of a local name."""
-    if node.name not in run.frame.names:
+def local(ctx: Execution, node: core.Local) -> Any:
+    if node.name not in ctx.frame.names:
         raise Untranslatable("which may have no value here", "give it one before")
-    found = run.frame.names[node.name]
-    if isinstance(found, ModelMistake):
-        raise found
-    return found
+    value = ctx.frame.names[node.name]
+    if isinstance(value, ModelMistake):
+        raise value
+    return value
 
 
-def outer(run: Execution, node: core.Outer) -> Any:
-    """The value of a name of the module."""
+def outer(ctx: Execution, node: core.Outer) -> Any:
     try:
-        return from_python(run.frame.function.outer(node.name))
+        return from_python(ctx.frame.function.outer(node.name))
     except KeyError:
         raise Untranslatable("which is not defined") from None
 
 
-def attribute(run: Execution, node: core.Attribute) -> Any:
-    """``base.name``."""
+def attribute(ctx: Execution, node: core.Attribute) -> Any:
     name = node.name
     if isinstance(node.base, core.Super):
-        order = run.vocabulary.cls.__mro__
-        after = order[order.index(node.base.after) + 1 :] if node.base.after in order else ()
-        found = next((vars(one)[name] for one in after if name in vars(one)), None)
-        if run.evaluate(node.base.of) is not SELF or not isinstance(found, FunctionType | property | staticmethod):
+        mro = ctx.vocabulary.cls.__mro__
+        bases = mro[mro.index(node.base.after) + 1 :] if node.base.after in mro else ()
+        member = next((vars(cls)[name] for cls in bases if name in vars(cls)), None)
+        if ctx.evaluate(node.base.of) is not SELF or not isinstance(member, FunctionType | property | staticmethod):
             raise Untranslatable("which is no method")
-        return _member(run, found)
-    base = run.evaluate(node.base)
+        return _member(ctx, member)
+    base = ctx.evaluate(node.base)
     if base is SELF:
-        return _of_model(run, name)
+        return _of_model(ctx, name)
     if isinstance(base, Place) and base.is_value and isinstance(base.kind, RecordKind):
         return variables.field(base, name)
     if isinstance(base, Place) and not base.is_value:
         return Method(place=base, name=name)
-    base = run.loaded(base)
+    base = ctx.loaded(base)
     if isinstance(base, Fields) and name in base.kind.fields:
-        return typed(run, base.field(name), base.kind.fields[name])
+        return typed(ctx, base.field(name), base.kind.fields[name])
     if isinstance(base, Enum) and name in ("value", "name"):
         return from_python(getattr(base, name))
     if isinstance(base, z3.DatatypeRef) and name == "value":
@@ -101,47 +98,45 @@ def attribute(run: Execution, node: core.Attribute) -> Any:
     raise Untranslatable
 
 
-def _of_model(run: Execution, name: str) -> Any:
-    """``self.name``."""
-    vocabulary = run.vocabulary
-    found, parameter = vocabulary.attribute(name), vocabulary.cls.declared_parameters.get(name)
-    if isinstance(found, Variable):
-        if run.is_declaration:
+def _of_model(ctx: Execution, name: str) -> Any:
+    vocabulary = ctx.vocabulary
+    member, parameter = vocabulary.attribute(name), vocabulary.cls.declared_parameters.get(name)
+    if isinstance(member, Variable):
+        if ctx.is_declaration:
             raise Untranslatable("a variable in a declaration")
-        return Place(found.leaves, found.kind)
+        return Place(member.leaves, member.kind)
     if isinstance(parameter, Setting):
-        size = z3.simplify(run.kind(parameter.domain).high)
+        size = z3.simplify(ctx.kind(parameter.domain).high)
         if not z3.is_int_value(size):
-            if len(set(found)) > 1:
+            if len(set(member)) > 1:
                 raise Untranslatable("which has a value for each of so many nodes", "give one value for all nodes")
-            return Repeated(found[0], size)
-    if found is None and not hasattr(vocabulary.cls, name):
+            return Repeated(member[0], size)
+    if member is None and not hasattr(vocabulary.cls, name):
         raise Untranslatable("which the class does not declare")
-    if isinstance(found, Domain) and not isinstance(found, Record):
-        return run.kind(found).low if isinstance(found, OneParty) else all_of(run.kind(found))
-    return _member(run, found)
+    if isinstance(member, Domain) and not isinstance(member, Record):
+        return ctx.kind(member).low if isinstance(member, OneParty) else all_of(ctx.kind(member))
+    return _member(ctx, member)
 
 
-def _member(run: Execution, found: Any) -> Any:
-    """What the model makes of something in the body of its class."""
-    if isinstance(found, FunctionType):
-        return Method(found)
-    if isinstance(found, property) and isinstance(found.fget, FunctionType):
-        return run.call(found.fget, [SELF])
-    if isinstance(found, staticmethod):
-        return found.__func__
-    if hasattr(type(found), "__get__") and not isinstance(found, Record):
+def _member(ctx: Execution, member: Any) -> Any:
+    """Apply the descriptor protocol to a member of the model's class."""
+    if isinstance(member, FunctionType):
+        return Method(member)
+    if isinstance(member, property) and isinstance(member.fget, FunctionType):
+        return ctx.call(member.fget, [SELF])
+    if isinstance(member, staticmethod):
+        return member.__func__
+    if hasattr(type(member), "__get__") and not isinstance(member, Record):
         raise Untranslatable
-    return from_python(found)
+    return from_python(member)
 
 
-def index(run: Execution, node: core.Index) -> Any:
-    """``base[index]``."""
-    base = run.evaluate(node.base)
-    with run.unchanged(base):
-        key = run.value(node.index)
+def index(ctx: Execution, node: core.Index) -> Any:
+    base = ctx.evaluate(node.base)
+    with ctx.unchanged(base):
+        key = ctx.value(node.index)
     if isinstance(base, Place):
-        return variables.under(run, base, key)
+        return variables.under(ctx, base, key)
     if isinstance(base, Repeated):  # any other index is a model error
         number(key)
         return base.value
@@ -151,56 +146,52 @@ def index(run: Execution, node: core.Index) -> Any:
             raise Untranslatable("which is not there")
         if not is_term(key):
             return base[key]
-        return _looked_up(run, [(z3.Or(key == k, key == k - len(base)), one) for k, one in enumerate(base)])
+        return _looked_up(ctx, [(z3.Or(key == k, key == k - len(base)), item) for k, item in enumerate(base)])
     if type(base) is dict and base and all(map(is_plain, base)):
-        return _looked_up(run, [(term(operators.equal(run, key, k)), from_python(one)) for k, one in base.items()])
+        return _looked_up(ctx, [(term(operators.equal(ctx, key, k)), from_python(item)) for k, item in base.items()])
     raise Untranslatable
 
 
-def _looked_up(run: Execution, entries: list[tuple[Term, Any]]) -> Any:
-    """The value whose condition is true; if none is, that is a model error."""
-    found = entries[-1][1]
+def _looked_up(ctx: Execution, entries: list[tuple[Term, Any]]) -> Any:
+    """Return the value whose condition holds. If none holds, Python raises a model error, so any value will do."""
+    result = entries[-1][1]
     for condition, value in entries[:-1]:
-        found = choose(run, condition, value, found)
-    return found
+        result = choose(ctx, condition, value, result)
+    return result
 
 
-def display(run: Execution, node: core.Display) -> Any:
-    """A tuple, a list or a set that is written out."""
+def display(ctx: Execution, node: core.Display) -> Any:
     if node.kind == "dict":
         raise Untranslatable("a dict")
-    return {"tuple": tuple, "list": Listed, "set": OneOf}[node.kind](run.operands(node.items))
+    return {"tuple": tuple, "list": Listed, "set": OneOf}[node.kind](ctx.operands(node.items))
 
 
-def unary(run: Execution, node: core.Unary) -> Any:
-    """An operator on one number."""
-    value = number(run.value(node.operand))
+def unary(ctx: Execution, node: core.Unary) -> Any:
+    value = number(ctx.value(node.operand))
     return {"+": value, "-": -value, "~": -value - 1}[node.operator]
 
 
-def binary(run: Execution, node: core.Binary) -> Any:
-    """An operator on two values."""
-    left, right = run.operands([node.left, node.right])
-    return operators.binary(run, node.operator, left, right)
+def binary(ctx: Execution, node: core.Binary) -> Any:
+    left, right = ctx.operands([node.left, node.right])
+    return operators.binary(ctx, node.operator, left, right)
 
 
-def compare(run: Execution, node: core.Compare) -> Any:
-    """A condition on two values."""
-    left = run.evaluate(node.left)
-    a = run.loaded(left)
-    with run.unchanged(left):
-        right = run.evaluate(node.right)
+def compare(ctx: Execution, node: core.Compare) -> Any:
+    left = ctx.evaluate(node.left)
+    a = ctx.loaded(left)
+    with ctx.unchanged(left):
+        right = ctx.evaluate(node.right)
     if node.relation == "in" and isinstance(right, Place) and right.is_set:
-        return variables.contains(run, right, a)
-    b = run.loaded(right)
+        return variables.contains(ctx, right, a)
+    b = ctx.loaded(right)
     if node.relation in _RELATIONS:
-        found = _RELATIONS[node.relation](run, a, b)
+        result = _RELATIONS[node.relation](ctx, a, b)
     else:
-        found = operators.in_order(run, node.relation, a, b)
-    if is_term(found) and any(map(_has_large_constant, (a, b))):
-        run.branch(node, found, is_code=False)
-        run.branch(node, z3.Not(found), is_code=False)
-    return found
+        result = operators.in_order(ctx, node.relation, a, b)
+    if is_term(result) and any(map(_has_large_constant, (a, b))):
+        ctx.branch(node, result, is_code=False)
+        ctx.branch(node, z3.Not(result), is_code=False)
+    return result
 
 
 _RELATIONS = {"==": operators.equal, "is": operators.identical, "in": operators.is_in}
@@ -210,83 +201,82 @@ def _has_large_constant(value: Any) -> bool:
     if isinstance(value, tuple):
         return any(map(_has_large_constant, value))
     if is_term(value):
-        return any(z3.is_int_value(one) and abs(one.as_long()) > SMALL for one in within(value))
+        return any(z3.is_int_value(part) and abs(part.as_long()) > SMALL for part in within(value))
     return type(value) is int and abs(value) > SMALL
 
 
-def junction(run: Execution, node: core.Junction) -> Any:
-    """``and`` or ``or``: each operand is evaluated on the path on which none before it decides."""
+def junction(ctx: Execution, node: core.Junction) -> Any:
+    """Translate ``and`` or ``or`` with short-circuit evaluation."""
     values: list[Any] = []
-    goes_on: list[Term] = []
+    continues: list[Term] = []
     skipped: list[tuple[Term, dict[str, Any]]] = []
     for k, operand in enumerate(node.operands):
-        if goes_on:
-            skipped.append((goes_on[-1], dict(run.frame.names)))
-        with run.where(*goes_on):
-            if goes_on:
-                run.branch(operand)
-            value = run.value(operand)
+        if continues:
+            skipped.append((continues[-1], dict(ctx.frame.names)))
+        with ctx.where(*continues):
+            if continues:
+                ctx.branch(operand)
+            value = ctx.value(operand)
         if k == len(node.operands) - 1 and not is_truth(value):
             values.append(value)
             break
-        is_true = truth(run, value)
+        is_true = truth(ctx, value)
         if known(is_true) is None:
             values.append(value)
-            goes_on.append(is_true if node.is_and else z3.Not(is_true))
+            continues.append(is_true if node.is_and else z3.Not(is_true))
         elif known(is_true) is not node.is_and or k == len(node.operands) - 1:
             values.append(known(is_true) if is_truth(value) else value)
             break
     for condition, names in reversed(skipped):
-        run.frame.names = merged(run, condition, run.frame.names, names, node)
-    return _first_decisive(run, node.is_and, values, goes_on)
+        ctx.frame.names = merged(ctx, condition, ctx.frame.names, names, node)
+    return _first_decisive(ctx, node.is_and, values, continues)
 
 
-def _first_decisive(run: Execution, is_and: bool, values: list[Any], goes_on: list[Term]) -> Any:
-    """goes_on: for each value but a last one that is known to decide, when the next is asked."""
+def _first_decisive(ctx: Execution, is_and: bool, values: list[Any], continues: list[Term]) -> Any:
+    """Return the first operand that decides. ``continues`` has the condition for evaluating each next operand."""
     if all(map(is_truth, values)):
         if values[-1] is (not is_and) or len(values) == 1:
             return values[-1]
-        return (z3.And if is_and else z3.Or)([one for one in values if is_term(one)])
-    found = values[-1]
-    for condition, value in reversed(list(zip(goes_on, values[:-1], strict=False))):
-        found = choose(run, condition, found, value)
-    return found
+        return (z3.And if is_and else z3.Or)([value for value in values if is_term(value)])
+    result = values[-1]
+    for condition, value in reversed(list(zip(continues, values[:-1], strict=False))):
+        result = choose(ctx, condition, result, value)
+    return result
 
 
-def conditional(run: Execution, node: core.Conditional) -> Any:
-    """``then if condition else otherwise``."""
-    condition, frame = run.condition(node.condition), run.frame
+def conditional(ctx: Execution, node: core.Conditional) -> Any:
+    """Translate ``then if condition else otherwise``."""
+    condition, frame = ctx.condition(node.condition), ctx.frame
     if (is_true := known(condition)) is not None:
-        return run.value(node.then if is_true else node.otherwise)
-    names, ends = frame.names, []
+        return ctx.value(node.then if is_true else node.otherwise)
+    names, arms = frame.names, []
     for taken, arm in ((condition, node.then), (z3.Not(condition), node.otherwise)):
         frame.names = dict(names)
-        with run.where(taken):
-            run.branch(arm)
-            ends.append((run.value(arm), frame.names))
-    (one, first), (other, second) = ends
-    frame.names = merged(run, condition, first, second, node)
-    return choose(run, condition, one, other)
+        with ctx.where(taken):
+            ctx.branch(arm)
+            arms.append((ctx.value(arm), frame.names))
+    (if_true, true_names), (if_false, false_names) = arms
+    frame.names = merged(ctx, condition, true_names, false_names, node)
+    return choose(ctx, condition, if_true, if_false)
 
 
-def let(run: Execution, node: core.Let) -> Any:
-    """``name := value``."""
-    value = run.value(node.value)
-    run.frame.names[node.name] = value
-    return run.value(node.result)
+def let(ctx: Execution, node: core.Let) -> Any:
+    value = ctx.value(node.value)
+    ctx.frame.names[node.name] = value
+    return ctx.value(node.result)
 
 
-def closure(run: Execution, node: core.Lambda) -> Closure:
-    """An inner function. It may read only those names around it that keep the value which they have here."""
-    inner, around = node.function, run.frame.function
+def closure(ctx: Execution, node: core.Lambda) -> Closure:
+    """Translate an inner function. It may capture only names that are assigned once."""
+    inner, enclosing = node.function, ctx.frame.function
     defaults = dict(
-        zip((name for name, _ in node.defaults), run.operands([one for _, one in node.defaults]), strict=True)
+        zip((name for name, _ in node.defaults), ctx.operands([value for _, value in node.defaults]), strict=True)
     )
-    read = {one.name for one in inner.nodes if isinstance(one, core.Local)} - inner.local_names
-    assigned = [name for one in around.nodes if _assigns(one) for name in _assigned_by(one)]
-    if any(assigned.count(name) + (name in around.parameters) > 1 for name in read):
+    read = {child.name for child in inner.nodes if isinstance(child, core.Local)} - inner.local_names
+    assigned = [name for child in enclosing.nodes if _assigns(child) for name in _assigned_by(child)]
+    if any(assigned.count(name) + (name in enclosing.parameters) > 1 for name in read):
         raise Untranslatable("which reads a name that is assigned more than once", "pass it as an argument")
-    return Closure(inner, defaults, {name: value for name, value in run.frame.names.items() if name in read})
+    return Closure(inner, defaults, {name: value for name, value in ctx.frame.names.items() if name in read})
 
 
 def _assigns(node: core.Node) -> bool:
@@ -294,7 +284,6 @@ def _assigns(node: core.Node) -> bool:
 
 
 def _assigned_by(node: Any) -> list[str]:
-    """The names that a node assigns itself."""
     if isinstance(node, core.Let):
         return [node.name]
     return list(core.assigned(core.Assign(node.at, core.Constant(node.at, None), node.target)))

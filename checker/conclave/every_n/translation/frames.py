@@ -1,4 +1,4 @@
-"""Calls under way: their local names, and the paths on which they have left a loop or returned."""
+"""Call frames of the symbolic execution: local names, and the paths that have returned or left a loop."""
 
 from __future__ import annotations
 
@@ -16,23 +16,21 @@ from conclave.every_n.translation.signature import Term, known
 from conclave.frontend import core
 
 Names = dict[str, Any]
-"""The values of local names. One that formulas do not know has a ``ModelMistake``, which is raised if it is read."""
+"""Values of local names. An untranslatable one holds a ``ModelMistake``, which is raised when it is read."""
 
 Exit = tuple[Term, Names]
-"""A path on which a block is left, and the names there."""
+"""The path condition under which a block is left, and the local names at that point."""
 
 
 @dataclass(eq=False)
 class Turn:
-    """One turn of a loop under way."""
-
     continues: list[Exit] = field(default_factory=list)
     breaks: list[Exit] = field(default_factory=list)
 
 
 @dataclass(eq=False)
 class Frame:
-    """A call under way. returns: each path on which it has returned, with the value. turns: the innermost last."""
+    """An active call, with its (path condition, value) ``returns`` and its ``iterations``, innermost last."""
 
     function: core.Function
     names: Names
@@ -40,44 +38,43 @@ class Frame:
     turns: list[Turn] = field(default_factory=list)
 
 
-def refusal(problem: Untranslatable, node: core.Node) -> ModelMistake:
-    """What the author is told of something that formulas cannot say."""
-    what = problem.what or (f"{node.text}, {problem.why}," if problem.why else node.text)
-    return ModelMistake(f"{what} cannot be translated for every n", problem.remedy, node.position)
+def refusal(error: Untranslatable, node: core.Node) -> ModelMistake:
+    subject = error.what or (f"{node.text}, {error.why}," if error.why else node.text)
+    return ModelMistake(f"{subject} cannot be translated for every n", error.remedy, node.position)
 
 
 def unknown(names: Iterable[str], why: str, node: core.Node) -> Names:
-    """Names that must not be read."""
+    """Bind ``names`` to errors that are raised when they are read."""
     return {
         name: ModelMistake(f"{name}, {why}, cannot be translated for every n", REMEDY, node.position) for name in names
     }
 
 
-def merged(run: Machine, condition: Term, one: Names, other: Names, node: core.Node) -> Names:
-    """The names of one path if a condition is true, otherwise those of another.
+def merged(ctx: Machine, condition: Term, then: Names, otherwise: Names, node: core.Node) -> Names:
+    """Join the local names of two paths, of which ``then`` is taken if ``condition`` holds.
 
-    A name that only one path has keeps its value: to read it on the other is a model error.
+    A name that only one path defines keeps its value, because reading it on the other path is a model error.
     """
-    found = other | one
-    for name in (name for name in one if name in other and one[name] is not other[name]):
-        mistake = next((value for value in (one[name], other[name]) if isinstance(value, ModelMistake)), None)
+    names = otherwise | then
+    for name in (name for name in then if name in otherwise and then[name] is not otherwise[name]):
+        mistake = next((value for value in (then[name], otherwise[name]) if isinstance(value, ModelMistake)), None)
         try:
-            found[name] = mistake or choose(run, condition, one[name], other[name])
-        except Untranslatable as problem:
-            found[name] = refusal(problem, node)
-    return found
+            names[name] = mistake or choose(ctx, condition, then[name], otherwise[name])
+        except Untranslatable as error:
+            names[name] = refusal(error, node)
+    return names
 
 
-def gathered(run: Machine, exits: Iterable[Exit], node: core.Node) -> Names | None:
-    """The names where several paths meet; None if none of them is ever taken."""
-    found = None
+def gathered(ctx: Machine, exits: Iterable[Exit], node: core.Node) -> Names | None:
+    """Join the local names of several paths. Return None if all paths are infeasible."""
+    joined = None
     for path, names in reversed(list(exits)):
         if known(path) is not False:
-            found = names if found is None else merged(run, path, names, found, node)
-    return found
+            joined = names if joined is None else merged(ctx, path, names, joined, node)
+    return joined
 
 
 def unless(path: Term, exits: Iterable[tuple[Term, Any]]) -> Term:
-    """The path that goes on beside some exits."""
+    """Return the path condition for taking none of ``exits``."""
     taken = [condition for condition, _ in exits]
     return z3.simplify(z3.And(path, z3.Not(z3.Or(taken)))) if taken else path

@@ -1,7 +1,6 @@
-"""What nodes held in earlier states: a proof needs to know it, and no state tells it any more.
+"""History (ghost) variables: relations that record which values a node's variables have ever held.
 
-A function tells of each node whether a variable ever had a value. It follows from the variable step by step, so that
-nothing is assumed.
+Every step updates them from the variables that they track, so they add no assumption.
 """
 
 from __future__ import annotations
@@ -20,49 +19,47 @@ Writes = Mapping[str, tuple[Write, ...]]
 
 @dataclass(frozen=True, eq=False)
 class History:
-    """All that some functions of a node have ever held at a time: ``leaf`` is true for the node and these values.
+    """A ghost relation ``leaf`` over a node and the values that its ``tracked`` functions have held simultaneously.
 
-    where: functions that have to be true, for what may be None.
+    ``presence_flags``: the ``is_some`` functions of optional records. Values are recorded only while these are true.
     """
 
     leaf: Leaf
     of: Sequence[Leaf]
     where: Sequence[Leaf] = ()
 
-    def writes(self, vocabulary: Vocabulary, made: Writes, is_first: bool) -> tuple[Write, ...]:
-        """What becomes part of it by a step that makes some writes. is_first: all that is held then is new."""
-        if not is_first and not any(one.name in made for one in (*self.of, *self.where)):
+    def writes(self, vocabulary: Vocabulary, updates: Writes, is_first: bool) -> tuple[Write, ...]:
+        """Return the ghost update for a step. If it is the initial step, all current values are recorded."""
+        if not is_first and not any(leaf.name in updates for leaf in (*self.of, *self.where)):
             return ()
         node = vocabulary.variable(f"node!{next(vocabulary.numbers)}", self.leaf.keys[0])
         is_some, values = (
-            [_held(vocabulary, one, node, made.get(one.name, ())) for one in leaves] for leaves in (self.where, self.of)
+            [_held(vocabulary, f, node, updates.get(f.name, ())) for f in leaves] for leaves in (self.where, self.of)
         )
         return (Write(z3.simplify(z3.And(is_some)), (node, *values), TRUE, (Round(node, TRUE),)),)
 
     def holds_now(self, vocabulary: Vocabulary, node: Term) -> Term:
-        """That what a node holds now is part of it: true in every state."""
-        values = [_held(vocabulary, one, node) for one in self.of]
-        is_some = [value != NOBODY for one, value in zip(self.of, values, strict=True) if one.value.optional]
-        is_held = z3.simplify(z3.And(*is_some, *(_held(vocabulary, one, node) for one in self.where)))
+        """Return the invariant that the current values of ``node`` are recorded."""
+        values = [_held(vocabulary, leaf, node) for leaf in self.of]
+        is_some = [value != NOBODY for leaf, value in zip(self.of, values, strict=True) if leaf.value.optional]
+        is_held = z3.simplify(z3.And(*is_some, *(_held(vocabulary, leaf, node) for leaf in self.where)))
         return z3.Implies(is_held, self.leaf(node, *values))
 
     def nothing(self, vocabulary: Vocabulary) -> Write:
-        """That nothing is part of it yet."""
         keys = [vocabulary.variable(f"key!{next(vocabulary.numbers)}", kind) for kind in self.leaf.keys]
         return Write(TRUE, tuple(keys), FALSE, tuple(Round(key, TRUE) for key in keys))
 
 
-def _held(vocabulary: Vocabulary, leaf: Leaf, node: Term, made: Sequence[Write] = ()) -> Term:
-    """What a variable holds for a node after some writes."""
+def _held(vocabulary: Vocabulary, leaf: Leaf, node: Term, writes: Sequence[Write] = ()) -> Term:
     if leaf.name in vocabulary.constants:
         return as_term(vocabulary.constants[leaf.name])
-    return value_after(leaf, made, (node,))
+    return value_after(leaf, writes, (node,))
 
 
 def history_of(variables: Sequence[Sequence[Leaf]], name: str = "") -> History:
-    """All values but None that a variable ever had for a node, or several at the same time."""
-    where = [one[0] for one in variables if one[0].name.endswith(".is_some")]
-    held = [leaf for one in variables for leaf in one if leaf not in where]
-    keys = (held[0].keys[0], *(one.value.bare for one in held))
-    name = name or f"{' and '.join(one[0].variable for one in variables)} ever"
-    return History(Leaf(name, keys, BOOL), held, where)
+    """Return the history of the values other than None that ``variables`` hold simultaneously."""
+    flags = [leaves[0] for leaves in variables if leaves[0].name.endswith(".is_some")]
+    tracked = [leaf for leaves in variables for leaf in leaves if leaf not in flags]
+    keys = (tracked[0].keys[0], *(leaf.value.bare for leaf in tracked))
+    name = name or f"{' and '.join(leaves[0].variable for leaves in variables)} ever"
+    return History(Leaf(name, keys, BOOL), tracked, flags)

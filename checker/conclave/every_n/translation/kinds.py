@@ -1,4 +1,4 @@
-"""Declared types, and the arguments of declarations, for an unknown number of nodes."""
+"""Translates declared types and the arguments of declarations, with n symbolic."""
 
 from __future__ import annotations
 
@@ -23,9 +23,9 @@ if TYPE_CHECKING:
     from conclave.every_n.translation.execution import Execution
 
 
-def kind_of(run: Execution, declared: Domain[Any]) -> Any:
-    """A declared type of values. Raises ``ModelMistake`` for one that formulas do not have."""
-    vocabulary = run.vocabulary
+def kind_of(ctx: Execution, declared: Domain[Any]) -> Any:
+    """Translate a declared type. Raises ``ModelMistake`` if it is not supported."""
+    vocabulary = ctx.vocabulary
     if id(declared) in vocabulary.declared and not isinstance(declared, domains.Fifo):
         return vocabulary.declared[id(declared)]
     if type(declared) is domains._EnumClass:
@@ -33,71 +33,71 @@ def kind_of(run: Execution, declared: Domain[Any]) -> Any:
     if declared is domains.Bool:
         return BOOL
     if type(declared) is domains._OptionalOf:
-        bare = kind_of(run, declared.of)
+        bare = kind_of(ctx, declared.of)
         if isinstance(bare, RecordKind):
             return bare.optional
         if bare.sort == z3.IntSort() and bare.optional is None:
             return Kind(f"Optional({bare.name})", bare.sort, bare.low, bare.high, bare)
-    if type(declared) is domains.Set and isinstance(element := kind_of(run, declared.of), Kind):
+    if type(declared) is domains.Set and isinstance(element := kind_of(ctx, declared.of), Kind):
         return set_kind(element)
     if type(declared) is domains.Record:
-        return RecordKind(declared.name or "record", {name: kind_of(run, of) for name, of in declared.fields.items()})
+        return RecordKind(declared.name or "record", {name: kind_of(ctx, typ) for name, typ in declared.fields.items()})
     if type(declared) is Counter:
         name = declared.name or "number"
-        found = Kind(name, z3.IntSort(), z3.IntVal(0), z3.Int(f"end of {name} {len(vocabulary.endless) + 1}"))
-        vocabulary.endless.append(found)
-        vocabulary.ordered.add(found)
+        kind = Kind(name, z3.IntSort(), z3.IntVal(0), z3.Int(f"end of {name} {len(vocabulary.endless) + 1}"))
+        vocabulary.endless.append(kind)
+        vocabulary.ordered.add(kind)
     elif type(declared) is Ticks:
-        found = Kind("timer", z3.IntSort(), z3.IntVal(0), bound(run, declared.most, declared) + 1)
-        vocabulary.timers.append(found)
+        kind = Kind("timer", z3.IntSort(), z3.IntVal(0), bound(ctx, declared.most, declared) + 1)
+        vocabulary.timers.append(kind)
     elif type(declared) is domains.Range:
-        low, high = (bound(run, one, declared) for one in (declared.low, declared.high))
-        found = Kind(declared.name or "number", z3.IntSort(), low, high)
+        low, high = (bound(ctx, limit, declared) for limit in (declared.low, declared.high))
+        kind = Kind(declared.name or "number", z3.IntSort(), low, high)
     else:
         name = "int" if declared is domains.Integer else type(declared).__name__.strip("_").removesuffix("Of")
         raise ModelMistake(f"this use of the type {name} cannot be translated for every n", REMEDY, declared.position)
-    vocabulary.declare(declared, found)
-    return found
+    vocabulary.declare(declared, kind)
+    return kind
 
 
-def bound(run: Execution, value: Any, declared: Domain[Any]) -> Term:
-    """A bound of a type, which may be an expression over parameters or a function of the model."""
-    found = declared_value(run, value)
-    if isinstance(found, int) or (is_term(found) and z3.is_int(found)):
-        return z3.IntVal(int(found)) if isinstance(found, int) else found
-    what = "a size that is left open" if value is None else f"the bound {getattr(value, '__name__', value)}"
-    raise ModelMistake(f"{what} cannot be translated for every n", REMEDY, declared.position)
+def bound(ctx: Execution, value: Any, declared: Domain[Any]) -> Term:
+    """Translate a bound of a type, which may be an expression over parameters or a function of the model."""
+    result = declared_value(ctx, value)
+    if isinstance(result, int) or (is_term(result) and z3.is_int(result)):
+        return z3.IntVal(int(result)) if isinstance(result, int) else result
+    subject = "a size that is left open" if value is None else f"the bound {getattr(value, '__name__', value)}"
+    raise ModelMistake(f"{subject} cannot be translated for every n", REMEDY, declared.position)
 
 
-def declared_value(run: Execution, value: Any) -> Any:
-    """What an argument of a declaration stands for; ``Anything`` where that cannot be said of every n."""
+def declared_value(ctx: Execution, value: Any) -> Any:
+    """Evaluate an argument of a declaration. Return ``Anything`` if it cannot be expressed for every n."""
     if isinstance(value, Expression):
-        parameters = run.vocabulary.cls.declared_parameters
-        known = {
-            name: one
-            for name, one in run.vocabulary.parameters.items()
+        parameters = ctx.vocabulary.cls.declared_parameters
+        scalars = {
+            name: argument
+            for name, argument in ctx.vocabulary.parameters.items()
             if not isinstance(parameters.get(name), Setting)
         }
         with suppress(KeyError, TypeError, z3.Z3Exception):
-            return _plain(value.compute({**known, "n": _Number(N)}))
+            return _plain(value.compute({**scalars, "n": _Number(N)}))
         return domains.Anything
     if not isinstance(value, FunctionType):
         return value
-    own = type(run)(run.vocabulary)
-    own.is_declaration = True
-    with own.looking():
-        found = own.call(value, [SELF])
-    return domains.Anything if _is_open(found) else found
+    nested = type(ctx)(ctx.vocabulary)
+    nested.is_declaration = True
+    with nested.looking():
+        result = nested.call(value, [SELF])
+    return domains.Anything if _is_open(result) else result
 
 
 def _is_open(value: Any) -> bool:
     if isinstance(value, ForEach | tuple):
         return any(map(_is_open, value if isinstance(value, tuple) else [value.value]))
-    return is_term(value) and any(z3.is_quantifier(one) or is_any(one) for one in within(value))
+    return is_term(value) and any(z3.is_quantifier(part) or is_any(part) for part in within(value))
 
 
 class _Number:
-    """A number that depends on n, with those of Python's operators that mean the same in formulas."""
+    """An integer that depends on n. It supports only the operators that mean the same in Python and in SMT."""
 
     def __init__(self, term: Term) -> None:
         self.term = term

@@ -1,4 +1,4 @@
-"""Where an execution stands: what it has written and demanded, on which path, and in which loops."""
+"""The state of a symbolic execution: writes, guard, path condition and enclosing loops."""
 
 from __future__ import annotations
 
@@ -33,59 +33,58 @@ from conclave.frontend import core
 from conclave.smt.solvers import check
 
 EFFORT = 100_000
-"""What Z3 may do to see that a number is within bounds."""
+"""Z3's resource limit for side conditions such as range checks."""
 
 _WORDS = {"any": "some"}
-"""Names of the author that formulas use for something else."""
+"""Replacements for names in the model that the translation reserves."""
 
 
 class Machine:
-    """A state of which nothing is known, and what one step does to it."""
+    """An arbitrary pre-state, and the effects of one step on it so far."""
 
     def __init__(self, vocabulary: Vocabulary) -> None:
         self.vocabulary = vocabulary
         self.writes: dict[str, tuple[Write, ...]] = {}
         self.path: Term = TRUE
         self.enabled: Term = TRUE
-        self.demands: list[tuple[Term, Position | None]] = []  # all that ``enabled`` consists of, each with its place
+        self.demands: list[tuple[Term, Position | None]] = []  # the conjuncts of ``enabled``, with their positions
         self.rounds: tuple[Round, ...] = ()
-        self.filters: tuple[Term, ...] = ()  # the conditions of the comprehensions under way
+        self.filters: tuple[Term, ...] = ()  # the conditions of the enclosing comprehensions
         self.accesses: list[Access] = []
         self.branches: list[Branch] = []
         self.arrays: dict[int, tuple[Term, Kind]] = {}  # sets that were read, each with the type of its elements
         self.looks_only = False
-        self.is_over = False  # the step is never possible
-        self.node: core.Node | None = None  # what is being evaluated
+        self.is_over = False  # the step is never enabled
+        self.node: core.Node | None = None  # the syntax node being evaluated
 
     @property
     def position(self) -> Position | None:
-        """Where the execution is in the model's source."""
         return None if self.node is None else self.node.position
 
-    # Names of their own, and what formulas leave open.
+    # Fresh constants and havoc values.
 
     def fresh(self, name: str, kind: Kind) -> Term:
-        """A constant of a type that stands for a value which is not known."""
+        """Return a fresh constant of type ``kind``."""
         return self.vocabulary.variable(f"{_WORDS.get(name, name).lstrip('%')}!{next(self.vocabulary.numbers)}", kind)
 
     def some(self, name: str, kind: AnyKind) -> tuple[Any, tuple[Term, ...]]:
-        """A value of a type that is not known, and the constants that it consists of."""
+        """Return an arbitrary value of type ``kind``, and the fresh constants that it consists of."""
         parts = tuple(self.fresh(name, part) for part in kind.parts)
         return kind.value(parts), parts
 
     def anything(self, sort: Any, is_told: bool = False) -> Term:
-        """Some value, another one in each round of the loops that are under way.
+        """Return an arbitrary value, as a function of the enclosing loop variables.
 
-        is_told: what is demanded of it leaves only one, or others that come to the same.
+        ``is_determined``: the guard will leave only one value, or only equivalent ones.
         """
-        variables = [one.variable for one in self.rounds]
+        variables = [loop.variable for loop in self.rounds]
         name = f"{TOLD if is_told else ANY}{next(self.vocabulary.numbers)}"
         if not variables:
             return z3.Const(name, sort)
         return z3.Function(name, *(variable.sort() for variable in variables), sort)(*variables)
 
     def witness(self, value: Term, meaning: Meaning) -> Term:
-        """Note what an open value is in Python."""
+        """Record the value that a havoc value has in Python."""
         self.vocabulary.witnesses[value.decl().name()] = Witness(value.children(), meaning)
         return value
 
@@ -93,7 +92,7 @@ class Machine:
 
     @contextmanager
     def looking(self) -> Iterator[None]:
-        """While something is evaluated that Python may not evaluate, or more than once: it must not change anything."""
+        """Forbid writes inside the block, for code that Python may skip or evaluate more than once."""
         before, self.looks_only = self.looks_only, True
         try:
             yield
@@ -102,37 +101,37 @@ class Machine:
 
     @contextmanager
     def where(self, *conditions: Term) -> Iterator[None]:
-        """While something is evaluated that Python evaluates only if some conditions are true."""
+        """Add ``conditions`` to the path condition inside the block."""
         before, self.path = self.path, z3.And(self.path, *conditions)
         yield
         self.path = before
 
     @contextmanager
     def filtered(self, condition: Term) -> Iterator[None]:
-        """The same for something that changes nothing."""
+        """Assume ``condition`` inside a block that has no side effects."""
         before, self.filters = self.filters, (*self.filters, condition)
         yield
         self.filters = before
 
     def branch(self, node: core.Node, *conditions: Term, is_code: bool = True) -> None:
-        """Note that Python gets to a node, so that validation goes there, too."""
-        inside = (one.inside for one in self.rounds)
-        where = z3.And(self.enabled, *inside, *self.filters, self.path, *conditions)
-        self.branches.append(Branch(where, node.position, node, is_code))
+        """Record the condition under which Python reaches ``node``, so that validation covers it."""
+        ranges = (loop.inside for loop in self.rounds)
+        reached = z3.And(self.enabled, *ranges, *self.filters, self.path, *conditions)
+        self.branches.append(Branch(reached, node.position, node, is_code))
 
     def demand(self, condition: Term) -> None:
-        """The step is possible only if a condition is true here, in every round of the loops that are under way."""
-        found = condition if known(self.path) is True else z3.Implies(self.path, condition)
-        for one in reversed(self.rounds):
-            found = z3.ForAll([one.variable], z3.Implies(one.inside, found))
-        self.enabled = z3.And(self.enabled, found)
-        self.demands.append((found, self.position))
+        """Add to the guard that ``condition`` holds on this path, in every iteration of the enclosing loops."""
+        guard = condition if known(self.path) is True else z3.Implies(self.path, condition)
+        for loop in reversed(self.rounds):
+            guard = z3.ForAll([loop.variable], z3.Implies(loop.inside, guard))
+        self.enabled = z3.And(self.enabled, guard)
+        self.demands.append((guard, self.position))
         if known(condition) is False:
             self.is_over |= known(self.path) is True and not self.rounds
             self.path = FALSE
 
     def demand_choice(self, value: Term, kind: Kind, condition: Term) -> None:
-        """Demand of an open value a condition that some value of a type always meets."""
+        """Constrain a havoc value by a condition that some value of ``kind`` always satisfies."""
         variable = self.fresh("chosen", kind)
         self.witness(value, Chosen(variable, z3.substitute(condition, (value, variable))))
         self.demand(condition)
@@ -140,23 +139,21 @@ class Machine:
     # The state.
 
     def read(self, leaf: Leaf, keys: Keys) -> Any:
-        """What a variable holds here; a Python value where that never changes."""
+        """Read ``leaf`` at ``keys``. A function that never changes yields its Python value."""
         self.touch(leaf, keys)
         return self.held(leaf, keys, self.writes.get(leaf.name, ()))
 
     def touch(self, leaf: Leaf, keys: Keys) -> None:
-        """Note that a place is read: loops have to know."""
+        """Record a read for the independence check of loops."""
         if leaf.name not in self.vocabulary.constants:
             self.accesses.append(Access(leaf, keys, None, self.path))
 
-    def held(self, leaf: Leaf, keys: Keys, made: Sequence[Write]) -> Any:
-        """What a variable holds after some writes."""
+    def held(self, leaf: Leaf, keys: Keys, writes: Sequence[Write]) -> Any:
         constants = self.vocabulary.constants
-        found = constants[leaf.name] if leaf.name in constants else value_after(leaf, made, keys)
-        return found > 0 if leaf.value is COPIES else found
+        value = constants[leaf.name] if leaf.name in constants else value_after(leaf, writes, keys)
+        return value > 0 if leaf.value is COPIES else value
 
     def write(self, leaf: Leaf, write: Write) -> None:
-        """Change a variable."""
         if self.looks_only:
             raise Untranslatable(
                 what="a change of the state inside of a condition", remedy="change it in a statement of its own"
@@ -166,19 +163,19 @@ class Machine:
         write = replace(write, position=self.position, enabled=self.enabled)
         self.writes[leaf.name] = (*self.writes.get(leaf.name, ()), write)
 
-    # What Z3 sees at once.
+    # Side conditions.
 
     def is_certain(self, formula: Term, is_here: bool = False) -> bool:
-        """Whether a formula follows from the types of what it speaks of. is_here: or from how Python has got here."""
-        where = (self.enabled, self.path, *self.filters) if is_here else ()
-        wrong = z3.And(z3.Not(formula), *(one for one in conjuncts(z3.And(where)) if not has_quantifier(one)))
+        """Return whether ``formula`` follows from the declared types and, if ``on_path``, the guard and path."""
+        context = (self.enabled, self.path, *self.filters) if is_here else ()
+        negated = z3.And(z3.Not(formula), *(term for term in conjuncts(z3.And(context)) if not has_quantifier(term)))
         solver = z3.SimpleSolver()
         solver.set("rlimit", EFFORT)
-        solver.add(wrong, *self.vocabulary.typing(wrong))
-        kinds = ((one, self.vocabulary.kinds.get(one.decl().name())) for one in within(wrong) if z3.is_const(one))
-        solver.add(*(kind.holds(one) for one, kind in kinds if kind is not None))
+        solver.add(negated, *self.vocabulary.typing(negated))
+        kinds = ((term, self.vocabulary.kinds.get(term.decl().name())) for term in within(negated) if z3.is_const(term))
+        solver.add(*(kind.holds(term) for term, kind in kinds if kind is not None))
         return bool(check(solver) == z3.unsat)
 
     def is_within(self, number: Term, low: Term, high: Term) -> bool:
-        """Whether a number is between two others whatever it is made of, by the types of that."""
+        """Return whether ``low <= number < high`` follows from the declared types."""
         return self.is_certain(z3.And(low <= number, number < high))

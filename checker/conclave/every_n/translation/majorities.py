@@ -1,6 +1,6 @@
-"""More than half of the nodes. A proof knows that two majorities have a node in common, and that nobody is one alone.
+"""Axiomatized majorities: any two intersect, and each has at least two members if n > 1.
 
-A majority is a number like any other value. Number 0 is that of all nodes.
+A majority is identified by an integer. Number 0 is the set of all nodes.
 """
 
 from __future__ import annotations
@@ -17,30 +17,29 @@ _HAS = z3.Function("has", z3.IntSort(), z3.IntSort(), z3.BoolSort())
 _COMMON = z3.Function("common", z3.IntSort(), z3.IntSort(), z3.IntSort())
 _MEMBER = z3.Function("member", z3.IntSort(), z3.IntSort(), z3.IntSort())
 MAJORITY = z3.Int("majority")
-"""What quantifiers call one."""
+"""The bound variable of quantifiers over majorities."""
 
 
-def most(node: Term, holds: Term) -> Term:
-    """That ``holds`` is true for more than half of all values of ``node``."""
+def most(node: Term, body: Term) -> Term:
+    """State that ``body`` holds for more than half of the values of ``node``."""
     is_in = _HAS(MAJORITY, node)
-    members = z3.ForAll([node], z3.Implies(z3.And(node >= 0, node < N, is_in), holds), patterns=[is_in])
+    members = z3.ForAll([node], z3.Implies(z3.And(node >= 0, node < N, is_in), body), patterns=[is_in])
     return z3.Exists([MAJORITY], z3.And(_IS(MAJORITY), members))
 
 
 def told_of_most(formula: Term) -> Term | None:
-    """What ``most`` says of a node, as the body of a quantifier; None for any other formula."""
+    """Return the body of a formula built by ``for_majority``, or None for any other formula."""
     if not z3.is_quantifier(formula) or formula.is_forall() or formula.var_name(0) != str(MAJORITY):
         return None
     return formula.body().arg(1).body().arg(1)
 
 
 def facts() -> list[Term]:
-    """What is true of majorities."""
     a, b, node = z3.Ints("a b node")
     shared = _COMMON(a, b)
     is_shared = z3.And(shared >= 0, shared < N, _HAS(a, shared), _HAS(b, shared))
-    one, other = _MEMBER(a, 0), _MEMBER(a, 1)
-    are_two = z3.And(one != other, *(z3.And(node >= 0, node < N, _HAS(a, node)) for node in (one, other)))
+    first, second = _MEMBER(a, 0), _MEMBER(a, 1)
+    are_two = z3.And(first != second, *(z3.And(node >= 0, node < N, _HAS(a, node)) for node in (first, second)))
     return [
         _IS(0),
         z3.ForAll([node], z3.Implies(z3.And(node >= 0, node < N), _HAS(0, node))),
@@ -50,12 +49,12 @@ def facts() -> list[Term]:
 
 
 def of_few(nodes: int) -> list[tuple[int, ...]]:
-    """The majorities of so many nodes: that of all, and those that can spare nobody."""
+    """Return the set of all ``nodes`` nodes, followed by the minimal majorities."""
     return [tuple(range(nodes)), *combinations(range(nodes), nodes // 2 + 1)]
 
 
 def facts_of_few(nodes: int) -> Iterator[Term]:
-    """Who is in which majority."""
+    """Yield the membership facts for ``finite_majorities``."""
     for k, majority in enumerate(of_few(nodes)):
         yield _IS(k)
         yield from (_HAS(k, node) == (node in majority) for node in range(nodes))

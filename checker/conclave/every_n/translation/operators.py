@@ -1,4 +1,4 @@
-"""Python's operators on the values of an execution. Each raises ``Untranslatable`` for operands unknown to it."""
+"""Python's operators on symbolic values. Each raises ``Untranslatable`` for operands that it does not support."""
 
 from __future__ import annotations
 
@@ -42,22 +42,20 @@ _ORDER: dict[str, Callable[[Any, Any], Any]] = {
 
 
 def is_plain(value: Any) -> bool:
-    """Whether a value is a simple one that Python knows."""
+    """Return whether ``value`` is a concrete Python scalar."""
     return value is None or isinstance(value, bool | int | str | Enum)
 
 
 def is_truth(value: Any) -> bool:
-    """Whether a value is True or False, known or not."""
     return isinstance(value, bool) or (is_term(value) and z3.is_bool(value))
 
 
 def is_sequence(value: Any) -> bool:
-    """Whether a value is a tuple or a list whose length is known."""
+    """Return whether ``value`` is a tuple or list of known length."""
     return isinstance(value, tuple) and not isinstance(value, OneOf)
 
 
 def term(value: Any) -> Term:
-    """A simple value as a term."""
     try:
         return as_term(value)
     except TypeError:
@@ -65,7 +63,7 @@ def term(value: Any) -> Term:
 
 
 def number(value: Any) -> Any:
-    """What Python computes with for a value: an int or a term. Of None it says anything, since that is an error."""
+    """Convert a value to an int or an integer term. The result for None is arbitrary, as that is a model error."""
     if isinstance(value, int):
         return int(value)
     if is_term(value) and z3.is_int(value):
@@ -78,19 +76,18 @@ def number(value: Any) -> Any:
 
 
 def of_member(member: Term, function: Callable[[Any], Any]) -> Term:
-    """What a function makes of a member of an Enum that is not known."""
+    """Apply a Python function to a symbolic Enum member, by case distinction."""
     members = members_of(member.sort())
-    values = [term(function(one)) for one in members]
-    if any(one.sort() != values[0].sort() for one in values):
+    values = [term(function(case)) for case in members]
+    if any(value.sort() != values[0].sort() for value in values):
         raise Untranslatable("whose values have different types")
-    found = values[-1]
-    for one, value in zip(members[:-1], values[:-1], strict=True):
-        found = z3.If(member == as_term(one), value, found)
-    return found
+    result = values[-1]
+    for case, value in zip(members[:-1], values[:-1], strict=True):
+        result = z3.If(member == as_term(case), value, result)
+    return result
 
 
-def truth(run: Machine, value: Any) -> Term:
-    """Whether Python takes a value for true."""
+def truth(ctx: Machine, value: Any) -> Term:
     if is_plain(value) or isinstance(value, tuple):
         return as_term(bool(value))
     if is_truth(value):
@@ -98,52 +95,50 @@ def truth(run: Machine, value: Any) -> Term:
     if isinstance(value, Fields):
         return value.is_some
     if isinstance(value, Elements) or is_array(value):
-        of = array_elements(run, value) if is_array(value) else value
-        element, parts = run.some("x", of.kind)
-        return z3.Exists(list(parts), of.holds(element))
+        items = array_elements(ctx, value) if is_array(value) else value
+        element, parts = ctx.some("x", items.kind)
+        return z3.Exists(list(parts), items.holds(element))
     if isinstance(value, z3.DatatypeRef):
         return z3.simplify(of_member(value, bool))
     if not is_term(value):
         raise Untranslatable("as a condition", "compare it with something")
-    if count_of(run, value) is not None:
-        return counted(run, value > 0)
+    if count_of(ctx, value) is not None:
+        return counted(ctx, value > 0)
     return value != 0 if z3.is_add(value) else z3.And(value != 0, value != NOBODY)
 
 
 def negation(condition: Any) -> Any:
-    """The opposite of a truth value."""
-    found = known(condition) if is_term(condition) else condition
-    return z3.Not(condition) if found is None else not found
+    constant = known(condition) if is_term(condition) else condition
+    return z3.Not(condition) if constant is None else not constant
 
 
-def choose(run: Machine, condition: Term, one: Any, other: Any) -> Any:
-    """One of two values."""
+def choose(ctx: Machine, condition: Term, then: Any, otherwise: Any) -> Any:
+    """Return ``then`` if ``condition`` holds, and else ``otherwise``."""
     is_true = known(condition)
-    if is_true is not None or one is other:
-        return one if is_true is not False else other
-    if (sets := as_sets(run, one, other)) is not None:
+    if is_true is not None or then is otherwise:
+        return then if is_true is not False else otherwise
+    if (sets := as_sets(ctx, then, otherwise)) is not None:
         return joined(*sets, lambda *elements: z3.If(condition, *elements))
-    record = next((value.kind.optional for value in (one, other) if isinstance(value, Fields)), None)
+    record = next((value.kind.optional for value in (then, otherwise) if isinstance(value, Fields)), None)
     if record is not None:
         return record.value(
-            [z3.If(condition, *pair) for pair in zip(*(parts_of(record, v) for v in (one, other)), strict=True)]
+            [z3.If(condition, *pair) for pair in zip(*(parts_of(record, v) for v in (then, otherwise)), strict=True)]
         )
-    if is_sequence(one) and type(one) is type(other) and len(one) == len(other):
-        return tuple.__new__(type(one), (choose(run, condition, *pair) for pair in zip(one, other, strict=True)))
-    a, b = term(one), term(other)
+    if is_sequence(then) and type(then) is type(otherwise) and len(then) == len(otherwise):
+        return tuple.__new__(type(then), (choose(ctx, condition, *pair) for pair in zip(then, otherwise, strict=True)))
+    a, b = term(then), term(otherwise)
     if a.sort() != b.sort():
         raise Untranslatable(what="a choice between values of different types")
     return z3.If(condition, a, b)
 
 
-def binary(run: Machine, symbol: str, a: Any, b: Any) -> Any:
-    """The value of a sum and the like."""
+def binary(ctx: Machine, symbol: str, a: Any, b: Any) -> Any:
     if is_array(a) and isinstance(b, OneOf) and symbol in ("|", "-"):
-        kind = element_kind(run, a)
-        for one in map(term, b) if kind is None or symbol == "-" else inside(run, b, kind):
-            a = z3.Store(a, one, TRUE if symbol == "|" else FALSE)
+        kind = element_kind(ctx, a)
+        for element in map(term, b) if kind is None or symbol == "-" else inside(ctx, b, kind):
+            a = z3.Store(a, element, TRUE if symbol == "|" else FALSE)
         return a
-    if symbol in OF_SETS and (sets := as_sets(run, a, b)) is not None:
+    if symbol in OF_SETS and (sets := as_sets(ctx, a, b)) is not None:
         return joined(*sets, OF_SETS[symbol])
     if symbol in ("&", "|", "^") and is_truth(a) and is_truth(b):
         return OF_SETS[symbol](term(a), term(b))
@@ -153,86 +148,84 @@ def binary(run: Machine, symbol: str, a: Any, b: Any) -> Any:
     if symbol not in _ARITHMETIC:
         raise Untranslatable(f"with the operator {symbol}")
     if symbol in ("//", "%"):
-        return _divided(run, symbol, a, b)
+        return _divided(ctx, symbol, a, b)
     if symbol == "*" and is_term(a) and is_term(b):
         raise Untranslatable("a product of two unknown numbers")
     return _ARITHMETIC[symbol](a, b)
 
 
-def _divided(run: Machine, symbol: str, a: Any, b: Any) -> Any:
+def _divided(ctx: Machine, symbol: str, a: Any, b: Any) -> Any:
     if isinstance(b, int) and b != 0 and isinstance(a, int):
         return _ARITHMETIC[symbol](a, b)
     if isinstance(b, int) and b > 0:
-        return a % b if symbol == "%" else a / b  # of integers; rounds down, as Python does
+        return a % b if symbol == "%" else a / b  # integer division, which rounds down as in Python
     if symbol != "%" or not is_term(b) or not b.eq(N):
         raise Untranslatable("whose divisor is neither a positive constant nor, after %, n")
-    run.vocabulary.has_ring, a = True, term(a)
-    if (end := reached(a)) is not None and run.is_within(end, z3.IntVal(0), N):
+    ctx.vocabulary.has_ring, a = True, term(a)
+    if (end := reached(a)) is not None and ctx.is_within(end, z3.IntVal(0), N):
         return end
-    if run.is_within(a, -N, 2 * N):  # nothing is left open, which would make it hard to find
+    if ctx.is_within(a, -N, 2 * N):  # avoid modulo by n, which is hard for solvers
         return z3.If(a < 0, a + N, z3.If(a < N, a, a - N))
-    beside = z3.If(z3.And(a >= N, a < 2 * N), a - N, z3.If(z3.And(a < 0, a >= -N), a + N, a % N))
-    return z3.If(z3.And(a >= 0, a < N), a, beside)
+    wrapped = z3.If(z3.And(a >= N, a < 2 * N), a - N, z3.If(z3.And(a < 0, a >= -N), a + N, a % N))
+    return z3.If(z3.And(a >= 0, a < N), a, wrapped)
 
 
-def equal(run: Machine, a: Any, b: Any) -> Any:
-    """Whether two values are equal."""
-    if (sets := as_sets(run, a, b)) is not None:
-        return for_all(run, joined(*sets, operator.eq))
+def equal(ctx: Machine, a: Any, b: Any) -> Any:
+    if (sets := as_sets(ctx, a, b)) is not None:
+        return for_all(ctx, joined(*sets, operator.eq))
     if is_plain(a) and is_plain(b):
         return a == b
     if isinstance(a, Quotient) or isinstance(b, Quotient):
-        return equal(run, *_whole_numbers(a, b))
+        return equal(ctx, *_whole_numbers(a, b))
     if is_sequence(a) and is_sequence(b) and not isinstance(a, Listed) and not isinstance(b, Listed):
-        return len(a) == len(b) and z3.And([term(equal(run, *pair)) for pair in zip(a, b, strict=True)])
+        return len(a) == len(b) and z3.And([term(equal(ctx, *pair)) for pair in zip(a, b, strict=True)])
     if isinstance(a, Fields) or isinstance(b, Fields):
-        one, other = (a, b) if isinstance(a, Fields) else (b, a)
-        if other is None:
-            return z3.Not(one.is_some)
-        return z3.And([x == y for x, y in zip(*(parts_of(one.kind.optional, v) for v in (one, other)), strict=True)])
-    if not all(is_term(one) or is_plain(one) for one in (a, b)):
+        lhs, rhs = (a, b) if isinstance(a, Fields) else (b, a)
+        if rhs is None:
+            return z3.Not(lhs.is_some)
+        return z3.And([x == y for x, y in zip(*(parts_of(lhs.kind.optional, v) for v in (lhs, rhs)), strict=True)])
+    if not all(is_term(value) or is_plain(value) for value in (a, b)):
         raise Untranslatable("a comparison of more than simple values")
     if (a is None or b is None) and not z3.is_int(b if a is None else a):
         return False
-    one, other = term(a), term(b)
-    if one.sort() != other.sort():
+    lhs, rhs = term(a), term(b)
+    if lhs.sort() != rhs.sort():
         raise Untranslatable(what="a comparison of values of different types")
-    return counted(run, one == other)
+    return counted(ctx, lhs == rhs)
 
 
-def identical(run: Machine, a: Any, b: Any) -> Any:
-    """``a is b``, where one of them is the only object with its value."""
-    if not any(one is None or isinstance(one, bool | Enum) for one in (a, b)):
+def identical(ctx: Machine, a: Any, b: Any) -> Any:
+    """Translate ``a is b``, where one operand is None, a Boolean or an Enum member."""
+    if not any(value is None or isinstance(value, bool | Enum) for value in (a, b)):
         raise Untranslatable(remedy="write == or !=", what="is")
     if is_plain(a) and is_plain(b):
         return a is b
-    return not any(isinstance(one, tuple | Elements) for one in (a, b)) and equal(run, a, b)
+    return not any(isinstance(value, tuple | Elements) for value in (a, b)) and equal(ctx, a, b)
 
 
-def in_order(run: Machine, symbol: str, a: Any, b: Any) -> Any:
-    """``a < b`` and the like."""
-    if (sets := as_sets(run, a, b)) is not None:
-        one, other = sets if symbol in ("<", "<=") else sets[::-1]
-        is_inside = for_all(run, joined(one, other, z3.Implies))
+def in_order(ctx: Machine, symbol: str, a: Any, b: Any) -> Any:
+    if (sets := as_sets(ctx, a, b)) is not None:
+        smaller, larger = sets if symbol in ("<", "<=") else sets[::-1]
+        is_subset = for_all(ctx, joined(smaller, larger, z3.Implies))
         is_proper = symbol in ("<", ">")
-        return z3.And(is_inside, z3.Not(for_all(run, joined(one, other, operator.eq)))) if is_proper else is_inside
+        return z3.And(is_subset, z3.Not(for_all(ctx, joined(smaller, larger, operator.eq)))) if is_proper else is_subset
     if type(a) is tuple and type(b) is tuple:
         if not a or not b:
             return _ORDER[symbol](len(a), len(b))
-        rest, first = in_order(run, symbol, a[1:], b[1:]), in_order(run, symbol[0], a[0], b[0])
-        return z3.If(term(equal(run, a[0], b[0])), term(rest), term(first))
+        rest, first = in_order(ctx, symbol, a[1:], b[1:]), in_order(ctx, symbol[0], a[0], b[0])
+        return z3.If(term(equal(ctx, a[0], b[0])), term(rest), term(first))
     a, b = _whole_numbers(a, b)
-    vocabulary = run.vocabulary
+    vocabulary = ctx.vocabulary
     vocabulary.ordered |= {kind for kind in map(vocabulary.kind_of, (a, b)) if kind is not None}
     kind = vocabulary.kind_of(a) if is_term(a) and z3.is_const(a) else None
     if symbol == "<" and kind is not None and kind.low is not None and known(kind.low >= b) is True:
-        return False  # such as a place in a queue that stays empty
-    found = _ORDER[symbol](a, b)
-    return counted(run, found) if is_term(found) else found
+        return False  # such as a position in a queue that stays empty
+    result = _ORDER[symbol](a, b)
+    return counted(ctx, result) if is_term(result) else result
 
 
 def _whole_numbers(a: Any, b: Any) -> tuple[Any, Any]:
-    """Two whole numbers that compare as two values do."""
+    """Return two integers that compare as ``a`` and ``b`` do."""
     if isinstance(a, Quotient):
         return _whole_numbers(a.numerator, _times(b, a.denominator))
     if isinstance(b, Quotient):
@@ -246,19 +239,18 @@ def _times(value: Any, factor: int) -> Any:
     )
 
 
-def is_in(run: Machine, value: Any, collection: Any) -> Any:
-    """``value in collection``."""
+def is_in(ctx: Machine, value: Any, collection: Any) -> Any:
     if isinstance(collection, Elements):
-        is_one, element = as_element(collection.kind, value)
-        return z3.And(is_one, collection.holds(collection.kind.value(element)))
+        is_present, element = as_element(collection.kind, value)
+        return z3.And(is_present, collection.holds(collection.kind.value(element)))
     if is_array(collection):
         return z3.Select(collection, term(value))
     if not isinstance(collection, tuple):
         raise Untranslatable("which looks into something that is no collection")
-    return bool(collection) and z3.Or([term(equal(run, value, one)) for one in collection])
+    return bool(collection) and z3.Or([term(equal(ctx, value, item)) for item in collection])
 
 
 def as_element(kind: Any, value: Any) -> tuple[Term, tuple[Term, ...]]:
-    """Whether a value may be an element of a collection, as None may not be one of records; and its parts."""
+    """Return the condition that ``value`` can be an element (None cannot be a record), and its scalar parts."""
     parts = parts_of(kind, value)
     return value.is_some if isinstance(value, Fields) and not kind.is_optional else TRUE, parts

@@ -1,4 +1,4 @@
-"""What expressions stand for besides terms: parts of the state, collections, and what can be called."""
+"""Values of expressions other than terms: places in the state, collections and callables."""
 
 from __future__ import annotations
 
@@ -17,15 +17,15 @@ REMEDY = "only small numbers of nodes can be checked here: leave out --engine ev
 
 
 class Untranslatable(Exception):
-    """Formulas cannot say something. The message names what is being evaluated, and ``why``; or else ``what``."""
+    """The formulas cannot express a construct. The message gives its text and ``reason``, or else ``subject``."""
 
-    def __init__(self, why: str = "", remedy: str = REMEDY, what: str = "") -> None:
-        super().__init__(why or what)
-        self.why, self.remedy, self.what = why, remedy, what
+    def __init__(self, reason: str = "", remedy: str = REMEDY, what: str = "") -> None:
+        super().__init__(reason or what)
+        self.why, self.remedy, self.what = reason, remedy, what
 
 
 class SelfReference:
-    """The model, as its methods know it."""
+    """The value of ``self`` in a model's methods."""
 
 
 SELF = SelfReference()
@@ -33,9 +33,9 @@ SELF = SelfReference()
 
 @dataclass(frozen=True, eq=False)
 class Place:
-    """A variable, or the part of it under some keys: one function, or one for each part of a record.
+    """A state variable, or its entry under some keys. It has one function, or one per part of a record.
 
-    held: of a map that a local name holds, the writes that had been made to each function when it got its name.
+    ``snapshot``: for a map bound to a local name, the writes to each function at the time of the binding.
     """
 
     leaves: tuple[Leaf, ...]
@@ -45,37 +45,34 @@ class Place:
 
     @property
     def leaf(self) -> Leaf:
-        """The only function, or the first one."""
         return self.leaves[0]
 
     @property
     def is_set(self) -> bool:
-        """Whether a set is there."""
         return self.leaf.is_set and len(self.keys) == len(self.leaf.keys) - len(self.kind.parts)
 
     @property
     def is_value(self) -> bool:
-        """Whether a value is there that can be read and written as a whole."""
+        """Whether the place holds a value that is read and written as a whole."""
         return len(self.keys) == len(self.leaf.keys) and not self.leaf.is_length
 
     @property
     def is_queue(self) -> bool:
-        """Whether a queue is there."""
         return self.leaf.is_length and len(self.keys) == len(self.leaf.keys)
 
     @property
     def is_map(self) -> bool:
-        """Whether a map is there."""
         return not (self.is_value or self.is_queue or self.is_set or self.leaf.is_network)
 
 
 @dataclass(frozen=True, eq=False)
 class Elements:
-    """A collection: the values of a type for which ``holds`` is true.
+    """The values of a type that satisfy ``contains``.
 
-    is_set: Python takes it for a set. may_repeat: Python may come by an element several times; copies: how often, if
-    formulas know that; weight: how often, for witnesses; most: how many elements fit in. is_in_order: it begins with
-    the lowest number. is_whole: it has all values of its type.
+    ``may_repeat``: iteration may yield an element several times.
+    ``copies``, ``weight``: the multiplicity of an element, for formulas (if they track it) and for witnesses.
+    ``is_in_order``: iteration is in ascending order.
+    ``is_whole``: it contains all values of its type.
     """
 
     kind: AnyKind
@@ -90,31 +87,30 @@ class Elements:
 
 
 def all_of(kind: AnyKind) -> Elements:
-    """All values of a type."""
     is_range = isinstance(kind, Kind) and kind.low is not None and kind.optional is None
     return Elements(kind, kind.holds, is_in_order=is_range, is_whole=True)
 
 
 class Listed(tuple[Any, ...]):
-    """The elements of a list or a range, which is equal to no tuple."""
+    """A list or range of known length. Unlike a tuple, it never equals a tuple."""
 
 
 @dataclass(frozen=True, eq=False)
 class ForEach:
-    """A list with a value for each of some numbers, of which ``first`` is the lowest; there are as many as nodes."""
+    """A list of n values: ``value`` for each of n consecutive numbers ``node``, starting at ``first``."""
 
     node: Term
     value: Any
     first: Term
 
     def at(self, key: Term, kind: Kind) -> Term:
-        """The value for a key of a type that has as many values."""
+        """Return the entry for ``key``, whose type ``kind`` has n values."""
         return z3.substitute(as_term(self.value), (self.node, z3.simplify(key - kind.low + self.first)))
 
 
 @dataclass(frozen=True, eq=False)
 class Repeated:
-    """A tuple that holds one value ``length`` times: a parameter that all nodes have alike."""
+    """A tuple of ``length`` equal values: a per-node parameter that is the same for all nodes."""
 
     value: Any
     length: Term
@@ -130,7 +126,7 @@ class Quotient:
 
 @dataclass(frozen=True, eq=False)
 class Method:
-    """A method of the model, or of one of its variables (``name`` of ``place``)."""
+    """A bound method: ``function`` of the model, or method ``name`` of the state variable at ``place``."""
 
     function: Callable[..., Any] | None = None
     place: Place | None = None
@@ -139,7 +135,7 @@ class Method:
 
 @dataclass(frozen=True, eq=False)
 class Closure:
-    """An inner function, with the values of its defaults and of the names around it."""
+    """An inner function with the values of its defaults and captured names."""
 
     function: core.Function
     defaults: Mapping[str, Any]

@@ -1,4 +1,4 @@
-"""Rules that remember what nodes held in earlier states."""
+"""Adds history variables and their updates to the translated rules."""
 
 from __future__ import annotations
 
@@ -16,27 +16,27 @@ from conclave.every_n.translation.vocabulary import Variable
 
 
 def remembering(rules: Rules) -> Rules:
-    """The same rules, which remember what lemmas speak of; where none do, what elections rest on."""
+    """Add the histories that lemmas mention or, if there are none, those that election proofs usually need."""
     vocabulary = rules.vocabulary
     histories = [*vocabulary.histories.values()] or [*_in_terms(rules)]
-    leaves = {**rules.leaves, **{one.leaf.name: one.leaf for one in histories}}
+    leaves = {**rules.leaves, **{history.leaf.name: history.leaf for history in histories}}
 
-    def remember(step: Step, before: Mapping[str, tuple[Write, ...]]) -> Step:
-        more = {one.leaf.name: one.writes(vocabulary, step.writes, step.is_first) for one in histories}
-        writes = {name: (*before.get(name, ()), *made) for name, made in {**step.writes, **more}.items()}
-        return replace(step, writes={name: made for name, made in writes.items() if made}, leaves=leaves)
+    def instrument(step: Step, before: Mapping[str, tuple[Write, ...]]) -> Step:
+        updates = {history.leaf.name: history.writes(vocabulary, step.writes, step.is_first) for history in histories}
+        writes = {name: (*before.get(name, ()), *new) for name, new in {**step.writes, **updates}.items()}
+        return replace(step, writes={name: new for name, new in writes.items() if new}, leaves=leaves)
 
-    nothing = {one.leaf.name: (one.nothing(vocabulary),) for one in histories}
-    steps = [remember(step, {}) for step in rules.steps]
+    empty = {history.leaf.name: (history.nothing(vocabulary),) for history in histories}
+    steps = [instrument(step, {}) for step in rules.steps]
     return replace(
-        rules, leaves=leaves, steps=steps, initially=remember(rules.initially, nothing), histories=tuple(histories)
+        rules, leaves=leaves, steps=steps, initially=instrument(rules.initially, empty), histories=tuple(histories)
     )
 
 
 def _in_terms(rules: Rules) -> Iterator[History]:
-    """Each variable of the nodes that names a node, together with their terms; each record with a term in it.
+    """Yield a history for each per-node record with a term, and for each node-valued variable paired with a term.
 
-    Only what survives a crash: this is what elections rest on.
+    Only variables that survive a crash are tracked, since the safety of elections depends on these.
     """
     vocabulary = rules.vocabulary
     node = vocabulary.kind_of_nodes
@@ -44,12 +44,14 @@ def _in_terms(rules: Rules) -> Iterator[History]:
     with suppress(ModelMistake):
         if forget is not None:
             crash.call(forget, [SELF, crash.fresh("i", node)])
-    held = [one.leaves for one in vocabulary.variables.values() if isinstance(one, Variable)]
-    kept = [one for one in held if one[0].name in rules.leaves and not any(leaf.name in crash.writes for leaf in one)]
-    of_nodes = [one for one in kept if one[0].keys == (node,)]
-    for of in of_nodes:
-        if len(of) > 1 and any(leaf.value.bare in vocabulary.endless for leaf in of):
-            yield history_of([of])
-        elif of[0].value.bare is node:
-            for (term,) in (one for one in of_nodes if one[0].value in vocabulary.endless):
-                yield history_of([(term,), of], f"{of[0].variable} in {term.title}")
+    variables = [parts.leaves for parts in vocabulary.variables.values() if isinstance(parts, Variable)]
+    stable = [
+        fs for fs in variables if fs[0].name in rules.leaves and not any(leaf.name in crash.writes for leaf in fs)
+    ]
+    per_node = [parts for parts in stable if parts[0].keys == (node,)]
+    for leaves in per_node:
+        if len(leaves) > 1 and any(leaf.value.bare in vocabulary.endless for leaf in leaves):
+            yield history_of([leaves])
+        elif leaves[0].value.bare is node:
+            for (term,) in (parts for parts in per_node if parts[0].value in vocabulary.endless):
+                yield history_of([(term,), leaves], f"{leaves[0].variable} in {term.title}")

@@ -1,4 +1,4 @@
-"""Sets as values: Python compares, joins and copies them as a whole."""
+"""Sets as first-class values, which Python compares, combines and copies as a whole."""
 
 from __future__ import annotations
 
@@ -17,78 +17,77 @@ OF_SETS: dict[str, Callable[[Any, Any], Any]] = {
     "|": z3.Or,
     "&": z3.And,
     "^": operator.ne,
-    "-": lambda one, other: z3.And(one, z3.Not(other)),
+    "-": lambda a, b: z3.And(a, z3.Not(b)),
 }
 
 
 def is_array(value: Any) -> bool:
-    """Whether a value is a set that is no variable, such as one in a message."""
+    """Return whether ``value`` is a set encoded as an SMT array, such as a set in a message."""
     return is_term(value) and z3.is_array(value)
 
 
-def typed(run: Machine, value: Any, kind: Any) -> Any:
-    """A value that was read from something of a declared type. Of a set, the type of its elements is noted."""
+def typed(ctx: Machine, value: Any, kind: Any) -> Any:
+    """Return ``value``. If it is an array, record its element type from ``kind``."""
     if is_array(value):
-        run.arrays[value.get_id()] = value, kind.element
+        ctx.arrays[value.get_id()] = value, kind.element
     return value
 
 
-def element_kind(run: Machine, array: Term) -> Kind | None:
-    """The type of the elements of a set that is no variable; None where it is not known."""
-    if array.get_id() in run.arrays:
-        return run.arrays[array.get_id()][1]
-    kind, made_by = run.vocabulary.kind_of(array), array.decl().kind()
+def element_kind(ctx: Machine, array: Term) -> Kind | None:
+    """Return the element type of an array, or None if it is unknown."""
+    if array.get_id() in ctx.arrays:
+        return ctx.arrays[array.get_id()][1]
+    kind, op = ctx.vocabulary.kind_of(array), array.decl().kind()
     if kind is not None:
         return kind.element
-    if made_by == z3.Z3_OP_ITE:
-        one, other = (element_kind(run, part) for part in array.children()[1:])
-        return one if str(one) == str(other) else None
-    return element_kind(run, array.arg(0)) if made_by == z3.Z3_OP_STORE else None
+    if op == z3.Z3_OP_ITE:
+        a, b = (element_kind(ctx, part) for part in array.children()[1:])
+        return a if str(a) == str(b) else None
+    return element_kind(ctx, array.arg(0)) if op == z3.Z3_OP_STORE else None
 
 
-def array_elements(run: Machine, array: Term) -> Elements:
-    """The elements of a set that is no variable."""
-    element = element_kind(run, array)
+def array_elements(ctx: Machine, array: Term) -> Elements:
+    element = element_kind(ctx, array)
     if element is None:
         raise Untranslatable("a set of which the type is not known")
-    return Elements(element, lambda one: z3.And(element.holds(one), z3.Select(array, one)), is_set=True)
+    return Elements(element, lambda value: z3.And(element.holds(value), z3.Select(array, value)), is_set=True)
 
 
-def as_sets(run: Machine, a: Any, b: Any) -> tuple[Elements, Elements] | None:
-    """Two sets of elements of one simple type, of which one is ``Elements``; None for other values."""
-    kind = next((one.kind for one in (a, b) if isinstance(one, Elements)), None)
+def as_sets(ctx: Machine, a: Any, b: Any) -> tuple[Elements, Elements] | None:
+    """Convert both operands to sets of one scalar type, if at least one is symbolic. Otherwise return None."""
+    kind = next((value.kind for value in (a, b) if isinstance(value, Elements)), None)
     if not isinstance(kind, Kind):
         return None
-    one, other = (_as_set(run, value, kind) for value in (a, b))
-    return (one, other) if one is not None and other is not None and str(one.kind) == str(other.kind) else None
+    lhs, rhs = (_as_set(ctx, value, kind) for value in (a, b))
+    return (lhs, rhs) if lhs is not None and rhs is not None and str(lhs.kind) == str(rhs.kind) else None
 
 
-def _as_set(run: Machine, value: Any, kind: Kind) -> Elements | None:
+def _as_set(ctx: Machine, value: Any, kind: Kind) -> Elements | None:
     if isinstance(value, OneOf):
-        terms = inside(run, value, kind)
-        return Elements(kind, lambda element: z3.Or([element == one for one in terms]), is_set=True)
+        terms = inside(ctx, value, kind)
+        return Elements(kind, lambda element: z3.Or([element == value for value in terms]), is_set=True)
     if is_array(value):
-        return array_elements(run, value)
+        return array_elements(ctx, value)
     return value if isinstance(value, Elements) and value.is_set else None
 
 
-def inside(run: Machine, values: Iterable[Any], kind: Kind) -> list[Term]:
-    """Values as terms. Formulas about sets see no others than those of the type, so each has to be one."""
-    terms = [parts_of(kind, one)[0] for one in values]
-    if not run.is_certain(z3.And([kind.holds(one) for one in terms]), is_here=True):
+def inside(ctx: Machine, values: Iterable[Any], kind: Kind) -> list[Term]:
+    """Convert ``values`` to terms. They must belong to ``kind``, since formulas about sets see no other values."""
+    terms = [parts_of(kind, value)[0] for value in values]
+    if not ctx.is_certain(z3.And([kind.holds(value) for value in terms]), is_here=True):
         raise Untranslatable(f"in which an element may be no {kind.name}", "test that before, with when(...) or if")
     return terms
 
 
-def for_all(run: Machine, of: Elements) -> Term:
-    """Whether all values of a type are elements."""
-    assert isinstance(of.kind, Kind)
-    if of.kind.few is not None:
-        return z3.simplify(z3.And([of.holds(one) for one in of.kind.few]))
-    element = run.fresh("x", of.kind)
-    return z3.ForAll([element], z3.Implies(of.kind.holds(element), of.holds(element)))
+def for_all(ctx: Machine, items: Elements) -> Term:
+    """State that ``items`` contains every value of its type."""
+    assert isinstance(items.kind, Kind)
+    if items.kind.few is not None:
+        return z3.simplify(z3.And([items.holds(value) for value in items.kind.few]))
+    element = ctx.fresh("x", items.kind)
+    return z3.ForAll([element], z3.Implies(items.kind.holds(element), items.holds(element)))
 
 
-def joined(one: Elements, other: Elements, join: Callable[[Any, Any], Term]) -> Elements:
-    """The set of the values for which it is true what is made of their being in two sets."""
-    return Elements(one.kind, lambda element: join(one.holds(element), other.holds(element)), is_set=True)
+def joined(a: Elements, b: Elements, connective: Callable[[Any, Any], Term]) -> Elements:
+    """Return the set whose membership is ``connective`` of the memberships in ``a`` and ``b``."""
+    return Elements(a.kind, lambda element: connective(a.holds(element), b.holds(element)), is_set=True)

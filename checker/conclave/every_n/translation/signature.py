@@ -1,7 +1,7 @@
-"""The words of the formulas: the number of nodes, the declared types, and a function for each variable.
+"""The first-order signature: the number of nodes, the declared types, and a function for each state variable.
 
-A node is a whole number from 0 to n - 1, so that arithmetic on it means what it means in Python. ``None`` is a number
-below all others. Nothing is said of how far below, so that it is equal to no number that a step computes.
+A node is an integer from 0 to n - 1, so arithmetic on nodes means what it does in Python. ``None`` is an integer below
+all others. Its distance from them is unspecified, so that it never provably equals a computed number.
 """
 
 from __future__ import annotations
@@ -18,7 +18,7 @@ from typing import Any
 import z3
 
 Term = Any
-"""A term or a formula of Z3."""
+"""A Z3 term or formula."""
 
 N = z3.Int("n")
 NOBODY = z3.Int("nobody")
@@ -26,16 +26,15 @@ TRUE, FALSE = z3.BoolVal(True), z3.BoolVal(False)
 
 
 FEW = 16
-"""So many values are written out one by one."""
 
 
 @dataclass(frozen=True, eq=False)
 class Kind:
-    """A declared simple type. ``low`` and ``high`` are the first number and the one after the last, where it has any.
+    """A declared scalar type: a Z3 sort and, for integers, the range ``low <= x < high``.
 
-    bare: of what an optional type has the values, besides None; the type itself otherwise. element: the type of the
-    elements of sets as values, such as in a message. Such a set is an array that tells of each value whether it is in.
-    is_party: its values are parties that are no nodes, or these and nodes.
+    ``optional``: for an optional type, the type of its values other than None.
+    ``element``: for a set that is a value (as in a message), the element type. The set is an array of Booleans.
+    ``is_party``: the values are external processes, possibly together with nodes.
     """
 
     name: str
@@ -56,7 +55,7 @@ class Kind:
 
     @property
     def first(self) -> Any:
-        """What variables start with where nothing else is declared."""
+        """The initial value of variables that declare none."""
         if self.element is not None:
             return set_of(self.element, ())
         if self.optional or self.sort == z3.BoolSort():
@@ -64,11 +63,11 @@ class Kind:
         return self.low if self.low is not None else self.sort.constructor(0)()
 
     def holds(self, term: Term) -> Term:
-        """That a term of the sort is a value of the type."""
+        """State that ``term`` is a value of this type."""
         if self.low is None:
             return TRUE
-        inside = self.low <= term if self.high is None else z3.And(self.low <= term, term < self.high)
-        return z3.Or(term == NOBODY, inside) if self.optional else inside
+        in_range = self.low <= term if self.high is None else z3.And(self.low <= term, term < self.high)
+        return z3.Or(term == NOBODY, in_range) if self.optional else in_range
 
     def value(self, parts: Sequence[Term]) -> Term:
         (term,) = parts
@@ -76,48 +75,43 @@ class Kind:
 
     @property
     def few(self) -> list[Term] | None:
-        """All values, if there are only a few, however many nodes there are. Of a single one, ``Count`` tells all."""
+        """All values, if the type is small for every n. Types with one value are left to ``Cardinality``."""
         if self.sort == z3.BoolSort():
             return [FALSE, TRUE]
         if self.low is None or self.optional is not None:
             return None
         size = z3.simplify(self.high - self.low)
-        is_few = z3.is_int_value(size) and 1 < size.as_long() <= FEW
-        return [z3.simplify(self.low + k) for k in range(size.as_long())] if is_few else None
+        is_small = z3.is_int_value(size) and 1 < size.as_long() <= FEW
+        return [z3.simplify(self.low + k) for k in range(size.as_long())] if is_small else None
 
 
 BOOL = Kind("Bool", z3.BoolSort())
 
 COPIES = Kind("copies", z3.IntSort(), z3.IntVal(0))
-"""How many messages like one are on their way, where that matters: any number from 0 on."""
+"""The type of the number of copies of a message in transit: any natural number."""
 
 
 def set_kind(element: Kind) -> Kind:
-    """The type of sets as values."""
     return Kind(f"Set({element.name})", z3.ArraySort(element.sort, z3.BoolSort()), element=element)
 
 
 def set_of(element: Kind, values: Sequence[Term]) -> Term:
-    """The set of some values."""
-    found = z3.K(element.sort, FALSE)
-    for one in values:
-        found = z3.Store(found, one, TRUE)
-    return found
+    array = z3.K(element.sort, FALSE)
+    for value in values:
+        array = z3.Store(array, value, TRUE)
+    return array
 
 
 @cache
-def enum_kind(of: type[Enum]) -> Kind:
-    """The type of an Enum; its members are constants of a sort of their own."""
-    return Kind(of.__name__, _members(of)[0])
+def enum_kind(enum: type[Enum]) -> Kind:
+    return Kind(enum.__name__, _members(enum)[0])
 
 
 def member(value: Enum) -> Term:
-    """The constant for a member of an Enum."""
     return _members(type(value))[1][value]
 
 
 def members_of(sort: Any) -> list[Enum]:
-    """The members of the Enum that a sort stands for."""
     return _ENUMS[sort.name()]
 
 
@@ -125,28 +119,28 @@ _ENUMS: dict[str, list[Enum]] = {}
 
 
 @cache
-def _members(of: type[Enum]) -> tuple[Any, dict[Enum, Term]]:
-    # A text must not depend on which other models have been read, and notebooks are no files.
-    file = Path(getattr(sys.modules.get(of.__module__), "__file__", None) or of.__module__).stem
+def _members(enum: type[Enum]) -> tuple[Any, dict[Enum, Term]]:
+    # The name must not depend on which other models were loaded, and notebooks have no file.
+    file = Path(getattr(sys.modules.get(enum.__module__), "__file__", None) or enum.__module__).stem
     for k in count():
-        name = f"type {file}.{of.__qualname__}" + "'" * k  # a class that was loaded anew finds its name taken
+        name = f"type {file}.{enum.__qualname__}" + "'" * k  # a reloaded class finds its name taken
         try:
-            sort, constants = z3.EnumSort(name, [f"{name}.{one.name}" for one in of])
+            sort, constants = z3.EnumSort(name, [f"{name}.{item.name}" for item in enum])
         except z3.Z3Exception:
             continue
-        _ENUMS[name] = list(of)
-        return sort, dict(zip(of, constants, strict=True))
+        _ENUMS[name] = list(enum)
+        return sort, dict(zip(enum, constants, strict=True))
     raise AssertionError
 
 
 @dataclass(frozen=True, eq=False)
 class Leaf:
-    """A variable as a function of its keys, or one part of the records that it holds.
+    """A function symbol from keys to a state variable, or to one scalar part of its records.
 
-    A set tells of each element whether it is in, a network of each message whether one like it is on its way from the
-    first key to the second, or how many are (``COPIES``). ``is_length``: it tells how long a queue is, and further
-    functions what is at each place. The name begins with ``self.``, since solvers have functions
-    of their own, such as ``log`` and ``abs``.
+    A set maps each element to whether it is a member. A network maps (source, target, message) to whether the message
+    is in transit, or to its number of ``COPIES``. If ``is_length``, the function is the length of a queue, whose
+    elements are in further functions. Names begin with ``self.`` to avoid those of solvers, such as ``log`` and
+    ``abs``.
     """
 
     name: str
@@ -158,17 +152,16 @@ class Leaf:
 
     @property
     def variable(self) -> str:
-        """The name of the variable; that of a record has several parts."""
+        """The name of the state variable that the function belongs to."""
         return self.title.partition(".")[0]
 
     @property
     def title(self) -> str:
-        """What people call it."""
         return self.name.removeprefix("self.")
 
     @cached_property
     def function(self) -> Any:
-        """The function, for the state before a step."""
+        """The Z3 function, which denotes the pre-state of a step."""
         sorts = [key.sort for key in self.keys]
         if not sorts:
             return z3.Const(self.name, self.value.sort).decl()
@@ -176,7 +169,7 @@ class Leaf:
 
     @cached_property
     def copies(self) -> Any:
-        """For a network: how many messages like one are on their way. Only witnesses speak of this function."""
+        """For a network, the function that counts the copies of a message. Only witnesses use it."""
         return z3.Function(f"copies of {self.name}", *(key.sort for key in self.keys), z3.IntSort())
 
     def __call__(self, *keys: Term) -> Term:
@@ -184,12 +177,11 @@ class Leaf:
 
 
 def is_term(value: object) -> bool:
-    """Whether a value is a term, and not known to Python."""
     return isinstance(value, z3.ExprRef)
 
 
 def as_term(value: object) -> Term:
-    """A simple value of Python as a term; ``TypeError`` where it is none."""
+    """Convert a Python scalar to a term. Raises ``TypeError`` for other values."""
     if is_term(value):
         return value
     if value is None:
@@ -204,47 +196,41 @@ def as_term(value: object) -> Term:
 
 
 ANY = "any!"
-"""How the names of constants and functions begin that stand for what formulas leave open."""
+"""Name prefix of havoc values: constants and functions that the formulas leave unconstrained."""
 
 TOLD = f"{ANY}told!"
-"""How they begin if a formula leaves only one value, or others that come to the same."""
+"""Name prefix of havoc values for which the guard leaves only one value, or only equivalent ones."""
 
 
 def is_any(term: Term) -> bool:
-    """Whether a term stands for something that formulas leave open."""
     return z3.is_app(term) and str(term.decl().name()).startswith(ANY)
 
 
 def is_told(term: Term) -> bool:
-    """Whether a formula that a term is in leaves only one value for it."""
     return is_any(term) and str(term.decl().name()).startswith(TOLD)
 
 
 def known(formula: Term) -> bool | None:
-    """The truth of a formula that is plainly true or false."""
-    found = z3.simplify(formula)
-    return True if z3.is_true(found) else False if z3.is_false(found) else None
+    """Return the truth value of a formula that simplifies to a constant, and otherwise None."""
+    simplified = z3.simplify(formula)
+    return True if z3.is_true(simplified) else False if z3.is_false(simplified) else None
 
 
 def within(formula: Term, is_deep: bool = True) -> Iterator[Term]:
-    """All that a formula consists of, each once, parts before wholes; below quantifiers variables have no names.
-
-    is_deep: quantifiers are looked into.
-    """
+    """Yield each subterm once, in post-order. ``is_deep`` enters quantifiers, whose variables are de Bruijn indices."""
     seen: set[int] = set()
-    waiting = [(formula, False)]
-    while waiting:
-        one, is_ready = waiting.pop()
+    stack = [(formula, False)]
+    while stack:
+        term, is_ready = stack.pop()
         if is_ready:
-            yield one
-        elif one.get_id() not in seen:
-            seen.add(one.get_id())
-            parts = one.children() if is_deep or not z3.is_quantifier(one) else []
-            waiting += [(one, True), *((part, False) for part in parts)]
+            yield term
+        elif term.get_id() not in seen:
+            seen.add(term.get_id())
+            parts = term.children() if is_deep or not z3.is_quantifier(term) else []
+            stack += [(term, True), *((part, False) for part in parts)]
 
 
 def conjuncts(formula: Term) -> Iterator[Term]:
-    """The formulas that a conjunction consists of."""
     if not z3.is_and(formula):
         yield formula
         return
@@ -253,7 +239,7 @@ def conjuncts(formula: Term) -> Iterator[Term]:
 
 
 def opened(quantifier: Term) -> tuple[list[Term], Term]:
-    """The variables of a quantifier, and what it says of them."""
+    """Return the variables of a quantifier as constants, and its body over these constants."""
     names = [z3.Const(quantifier.var_name(k), quantifier.var_sort(k)) for k in range(quantifier.num_vars())]
     return names, z3.substitute_vars(quantifier.body(), *reversed(names))
 
@@ -262,20 +248,18 @@ _HAS_QUANTIFIERS = z3.Probe("has-quantifiers")
 
 
 def has_quantifier(formula: Term) -> bool:
-    """Whether a formula or term speaks of all or some values."""
     goal = z3.Goal()
     goal.add(formula if z3.is_bool(formula) else formula == formula)
     return bool(_HAS_QUANTIFIERS(goal))
 
 
 def outermost_quantifiers(formula: Term) -> list[Term]:
-    """The quantifiers in a formula that are in no other one."""
-    found: dict[int, Term] = {}
-    waiting = [formula]
-    while waiting:
-        one = waiting.pop()
-        if z3.is_quantifier(one):
-            found[one.get_id()] = one
-        elif has_quantifier(one):
-            waiting += one.children()
-    return list(found.values())
+    quantifiers: dict[int, Term] = {}
+    stack = [formula]
+    while stack:
+        term = stack.pop()
+        if z3.is_quantifier(term):
+            quantifiers[term.get_id()] = term
+        elif has_quantifier(term):
+            stack += term.children()
+    return list(quantifiers.values())

@@ -1,4 +1,4 @@
-"""Statements other than loops."""
+"""Translates statements other than loops."""
 
 from __future__ import annotations
 
@@ -18,108 +18,104 @@ if TYPE_CHECKING:
     from conclave.every_n.translation.execution import Execution
 
 
-def assign(run: Execution, node: core.Assign) -> None:
-    """``target = value``."""
-    store(run, node.target, run.value(node.value))
+def assign(ctx: Execution, node: core.Assign) -> None:
+    store(ctx, node.target, ctx.value(node.value))
 
 
-def store(run: Execution, target: core.Target, value: Any) -> None:
-    """Give a name, a place, or several of these a value."""
+def store(ctx: Execution, target: core.Target, value: Any) -> None:
+    """Assign ``value`` to a local name, a place in the state, or a tuple of targets."""
     match target:
         case core.Local():
-            run.frame.names[target.name] = value
+            ctx.frame.names[target.name] = value
         case core.Unpack():
             if target.star is not None or not is_sequence(value) or len(value) != len(target.targets):
                 raise Untranslatable("which unpacks more than a tuple that is written out")
-            for one, part in zip(target.targets, value, strict=True):
-                store(run, one, part)
+            for inner, part in zip(target.targets, value, strict=True):
+                store(ctx, inner, part)
         case core.Attribute() | core.Index() | core.Slice() | core.Refused():
-            variables.put(run, variables.changeable(run.evaluate(target)), value)
+            variables.put(ctx, variables.changeable(ctx.evaluate(target)), value)
 
 
-def update(run: Execution, node: core.Update) -> None:
-    """``target += value`` and the like."""
+def update(ctx: Execution, node: core.Update) -> None:
+    """Translate an augmented assignment, such as ``target += value``."""
     if isinstance(node.target, core.Unpack):
         raise Untranslatable
-    target = run.evaluate(node.target)
+    target = ctx.evaluate(node.target)
     is_local = isinstance(node.target, core.Local)
     place = None if is_local else variables.changeable(target)
-    before = run.loaded(target)
-    with run.unchanged(target):
-        other = run.value(node.value)
+    before = ctx.loaded(target)
+    with ctx.unchanged(target):
+        operand = ctx.value(node.value)
     if place is not None:
-        variables.put(run, place, binary(run, node.operator, before, other))
-    elif isinstance(before, Elements | tuple) or is_array(before):  # whoever else holds it would see the change
+        variables.put(ctx, place, binary(ctx, node.operator, before, operand))
+    elif isinstance(before, Elements | tuple) or is_array(before):  # aliases would see the change
         raise Untranslatable("a change of a local collection", f"write x = x {node.operator} ...")
     else:
-        store(run, node.target, binary(run, node.operator, before, other))
+        store(ctx, node.target, binary(ctx, node.operator, before, operand))
 
 
-def delete(run: Execution, node: core.Delete) -> None:
-    """``del queue[k]``."""
-    queue = run.evaluate(node.target.base)
+def delete(ctx: Execution, node: core.Delete) -> None:
+    queue = ctx.evaluate(node.target.base)
     if not isinstance(node.target, core.Index) or not isinstance(queue, Place) or not queue.is_queue:
         raise Untranslatable(what=f"del {node.target.text}")
-    with run.unchanged(queue):
-        index = term(number(run.value(node.target.index)))
-    queues.delete(run, variables.changeable(queue), index)
+    with ctx.unchanged(queue):
+        index = term(number(ctx.value(node.target.index)))
+    queues.delete(ctx, variables.changeable(queue), index)
 
 
-def drop(run: Execution, node: core.Evaluate) -> None:
-    """An expression for its effects."""
-    run.evaluate(node.value)
+def drop(ctx: Execution, node: core.Evaluate) -> None:
+    ctx.evaluate(node.value)
 
 
-def branch(run: Execution, node: core.If) -> None:
-    """Both blocks, each on its own path."""
-    condition, frame = run.condition(node.condition), run.frame
+def branch(ctx: Execution, node: core.If) -> None:
+    """Execute both branches under their path conditions, and merge the local names."""
+    condition, frame = ctx.condition(node.condition), ctx.frame
     if (is_true := known(condition)) is not None:
-        run.block(node.then if is_true else node.otherwise)
+        ctx.block(node.then if is_true else node.otherwise)
         return
-    before, names = run.path, frame.names
-    ends, goes_on = [], True
+    before, names = ctx.path, frame.names
+    ends, falls_through = [], True
     for taken, body in ((condition, node.then), (z3.Not(condition), node.otherwise)):
         frame.names = dict(names)
-        run.path = start = z3.And(before, taken)
+        ctx.path = start = z3.And(before, taken)
         if body:
-            run.branch(body[0])
-        run.block(body)
-        ends.append((run.path, frame.names))
-        goes_on &= run.path is start
-    (one, first), (other, second) = ends
-    run.path = before if goes_on else z3.simplify(z3.Or(one, other))
-    if known(one) is False or known(other) is False:
-        frame.names = second if known(one) is False else first
+            ctx.branch(body[0])
+        ctx.block(body)
+        ends.append((ctx.path, frame.names))
+        falls_through &= ctx.path is start
+    (then_path, then_names), (else_path, else_names) = ends
+    ctx.path = before if falls_through else z3.simplify(z3.Or(then_path, else_path))
+    if known(then_path) is False or known(else_path) is False:
+        frame.names = else_names if known(then_path) is False else then_names
     else:
-        frame.names = merged(run, condition, first, second, node)
+        frame.names = merged(ctx, condition, then_names, else_names, node)
 
 
-def leave(run: Execution, node: core.Return) -> None:
-    """``return value``."""
-    value = run.value(node.value)
-    run.frame.returns.append((run.path, value))
-    run.path = FALSE
+def leave(ctx: Execution, node: core.Return) -> None:
+    value = ctx.value(node.value)
+    ctx.frame.returns.append((ctx.path, value))
+    ctx.path = FALSE
 
 
-def leave_turn(run: Execution, node: core.Break | core.Continue) -> None:
-    """``break`` or ``continue``: the loop takes up the path, with the names as they are here."""
-    turn = run.frame.turns[-1]
-    (turn.breaks if isinstance(node, core.Break) else turn.continues).append((run.path, dict(run.frame.names)))
-    run.path = FALSE
+def leave_turn(ctx: Execution, node: core.Break | core.Continue) -> None:
+    """Hand the current path and local names to the enclosing loop."""
+    body = ctx.frame.turns[-1]
+    (body.breaks if isinstance(node, core.Break) else body.continues).append((ctx.path, dict(ctx.frame.names)))
+    ctx.path = FALSE
 
 
-def check(run: Execution, node: core.Assert) -> None:
-    """A proof is about runs without a model error, so an assertion is a guard."""
-    if run.looks_only:  # Python may not get here
-        run.frame.names |= unknown(core.assigned(node), "which an assertion assigns", node)
+def check(ctx: Execution, node: core.Assert) -> None:
+    """Treat an assertion as a guard, since proofs are about runs without model errors."""
+    if ctx.looks_only:  # Python may not reach it
+        ctx.frame.names |= unknown(core.assigned(node), "which an assertion assigns", node)
         return
-    with run.looking():
-        condition = run.condition(node.condition)
-    run.demand(condition)
+    with ctx.looking():
+        condition = ctx.condition(node.condition)
+    ctx.demand(condition)
 
 
-def fail(run: Execution, node: core.Fail) -> None:
-    """A model error."""
-    if not run.looks_only:
-        run.demand(FALSE)
-    run.path = FALSE
+def fail(ctx: Execution, node: core.Fail) -> None:
+    """Cut off a path that raises a model error."""
+    if not ctx.looks_only:
+        ctx.demand(FALSE)
+    ctx.path = FALSE

@@ -1,4 +1,4 @@
-"""The rules of a model as formulas: when a step is possible, and what it changes."""
+"""The rules of a model as first-order transitions, each with a guard and symbolic writes."""
 
 from __future__ import annotations
 
@@ -56,11 +56,12 @@ _LANGUAGE = Path(language.__file__).parent
 
 @dataclass(frozen=True, eq=False)
 class Step:
-    """A rule for any values of its parameters: possible only where ``guard`` is true. What it writes, by variable.
+    """A rule with symbolic parameters. It is enabled only if ``guard`` holds, and has ``writes`` by function name.
 
-    arguments: what stands for the values of its parameters; a mistake for one that cannot be translated. is_first:
-    nothing is known of the state before it. is_impossible: its guard is never true. demands: what the guard
-    consists of, and where that is said. narrow_guard: the guard for those arguments alone that the rule really takes.
+    ``arguments``: the values of the parameters, or a mistake for one that cannot be translated.
+    ``is_first``: it is the initialization, whose pre-state is arbitrary.
+    ``requirements``: the conjuncts of the guard, with their source positions.
+    ``narrow_guard``: the guard, restricted to the arguments that the rule really takes.
     """
 
     name: str
@@ -75,15 +76,15 @@ class Step:
     narrow_guard: Term = FALSE
 
     def changes(self, formula: Term) -> bool:
-        """Whether the step writes anything that a formula speaks of."""
-        return any(z3.is_app(one) and one.decl().name() in self.writes for one in within(formula))
+        """Return whether the step writes a function that ``formula`` mentions."""
+        return any(z3.is_app(term) and term.decl().name() in self.writes for term in within(formula))
 
     def after(self, formula: Term) -> Term:
-        """What a formula says of the state after the step, as one about the state before."""
+        """Return the weakest precondition of ``formula`` under the step's writes."""
         if z3.is_quantifier(formula):
             names, body = opened(formula)
             patterns = [
-                z3.MultiPattern(*(z3.substitute_vars(one, *reversed(names)) for one in formula.pattern(k).children()))
+                z3.MultiPattern(*(z3.substitute_vars(term, *reversed(names)) for term in formula.pattern(k).children()))
                 for k in range(formula.num_patterns())
             ]
             return (z3.ForAll if formula.is_forall() else z3.Exists)(names, self.after(body), patterns=patterns)
@@ -96,10 +97,10 @@ class Step:
 
 @dataclass(frozen=True, eq=False)
 class Rules:
-    """All that a model may do, for every number of nodes.
+    """The transition system of a model for every number of nodes.
 
-    initially: see ``beginning_of``. histories: the last of the ``leaves``, which no model declares. impossible: steps
-    that are never possible.
+    The functions of the ghost variables (``histories``) come last in ``leaves``. ``impossible`` steps are never
+    enabled.
     """
 
     vocabulary: Vocabulary
@@ -111,68 +112,67 @@ class Rules:
 
     @cached_property
     def facts(self) -> list[Term]:
-        """What is true of all states and all numbers of nodes, whatever the steps do."""
-        found, variable = self.vocabulary.typing(TRUE), self.vocabulary.variable
+        """Axioms that hold in all states and for every n, independently of the steps."""
+        facts, variable = self.vocabulary.typing(TRUE), self.vocabulary.variable
         for leaf in self.leaves.values():
             keys = [variable(f"key {k} of {leaf.name}", kind) for k, kind in enumerate(leaf.keys)]
             if leaf.value.low is not None:
-                held = leaf.value.holds(leaf(*keys))
-                found.append(z3.ForAll(keys, held) if keys else held)
-        for leaf in self.names:  # each name is that of one node, its owner
+                is_typed = leaf.value.holds(leaf(*keys))
+                facts.append(z3.ForAll(keys, is_typed) if keys else is_typed)
+        for leaf in self.names:  # each identifier belongs to exactly one node, its owner
             owner = z3.Function(f"owner of {leaf.name}", z3.IntSort(), z3.IntSort())
             node, name = variable("node", leaf.keys[0]), variable(f"value of {leaf.name}", leaf.value)
-            found.append(z3.ForAll([node], z3.Implies(leaf.keys[0].holds(node), owner(leaf(node)) == node)))
+            facts.append(z3.ForAll([node], z3.Implies(leaf.keys[0].holds(node), owner(leaf(node)) == node)))
             is_owned = z3.And(leaf.keys[0].holds(owner(name)), leaf(owner(name)) == name)
-            found.append(z3.ForAll([name], z3.Implies(leaf.value.holds(name), is_owned)))
-        return found
+            facts.append(z3.ForAll([name], z3.Implies(leaf.value.holds(name), is_owned)))
+        return facts
 
     @property
     def axioms(self) -> list[Term]:
-        """The facts, and what is true of majorities where the rules or a property speak of them."""
+        """The facts, and the axioms of majorities if a rule or property uses them."""
         return [*self.facts, *(majorities.facts() if self.vocabulary.has_majorities else ())]
 
     @cached_property
     def names(self) -> list[Leaf]:
-        """Variables that give every node a name of its own, for ever."""
+        """The constant variables that give each node a unique identifier."""
         changed = {name for step in self.steps for name in step.writes}
         return [leaf for name, leaf in self.leaves.items() if name not in changed and _is_naming(self.vocabulary, leaf)]
 
 
 def rules_of(model: Model, counts_messages: bool = False) -> Rules:
-    """The rules of a model as formulas. counts_messages: see ``Vocabulary``.
+    """Translate the rules of a model. Raises ``ModelMistake`` if one cannot be translated.
 
-    A variable that starts with one value and never changes is taken for this value. Which those are is found out by
-    taking all of them for constant at first, and then anew without those that some step may change after all.
-
-    Raises ``ModelMistake`` where a rule cannot be translated.
+    Variables that have one initial value and never change are replaced by that value. They are found as a greatest
+    fixpoint: all are assumed constant, and the rules are translated again without those that some step may change. For
+    ``counts_messages``, see ``Vocabulary``.
     """
     vocabulary = vocabulary_of(model, counts_messages)
     vocabulary.least = _least(model)
     _check_bounds_of_faults(vocabulary, model)
     leaves = vocabulary.leaves
     starts = {name: start_of(vocabulary, leaf) for name, leaf in leaves.items()}
-    constants = {name: one for name, one in starts.items() if one is not UNTOLD and not isinstance(one, ForEach)}
+    constants = {name: v for name, v in starts.items() if v is not UNTOLD and not isinstance(v, ForEach)}
     changed = {""}
     while changed:
         vocabulary.constants = constants
-        made = [
+        results = [
             time_passes(vocabulary, rule) if rule.function is tick else _translated(vocabulary, rule, leaves)
             for rule in model.rules
             if counts_messages or rule.action is not Action.DUPLICATE
         ]
-        of_time = {rule.name for rule in model.rules if rule.timing is Timing.TICK}
-        made = [_held_back(one, made, model) if one.name in of_time else one for one in made]
-        steps = [step for step in made if _is_possible(vocabulary, step.guard)]
-        changed = {name for step in made for name in constants if _may_change(vocabulary, step, name)}
-        constants = {name: one for name, one in constants.items() if name not in changed}
-    changing = {name: leaf for name, leaf in leaves.items() if name not in constants}
-    impossible = [replace(one, writes={}, leaves=changing, is_impossible=True) for one in made if one not in steps]
-    return Rules(vocabulary, changing, steps, beginning_of(vocabulary, changing), impossible=impossible)
+        ticks = {rule.name for rule in model.rules if rule.timing is Timing.TICK}
+        results = [_held_back(step, results, model) if step.name in ticks else step for step in results]
+        steps = [step for step in results if _is_possible(vocabulary, step.guard)]
+        changed = {name for step in results for name in constants if _may_change(vocabulary, step, name)}
+        constants = {name: start for name, start in constants.items() if name not in changed}
+    mutable = {name: leaf for name, leaf in leaves.items() if name not in constants}
+    impossible = [replace(t, writes={}, leaves=mutable, is_impossible=True) for t in results if t not in steps]
+    return Rules(vocabulary, mutable, steps, beginning_of(vocabulary, mutable), impossible=impossible)
 
 
 def _check_bounds_of_faults(vocabulary: Vocabulary, model: Model) -> None:
-    """A variable counts a fault if it starts with the bound; that must be so for every n, or for none."""
-    for rule in (one for one in model.rules if one.kind is RuleKind.FAULT):
+    """A variable counts a fault if it starts at the fault's bound. Check that this does not depend on n."""
+    for rule in (rule for rule in model.rules if rule.kind is RuleKind.FAULT):
         variable = vocabulary.variables.get(f"{bound_of(rule.name, model.declared_parameters)}_left")
         if isinstance(variable, Variable) and not _is_of_the_language(variable.declared.position):
             start = start_of(vocabulary, variable.leaves[0])
@@ -182,35 +182,31 @@ def _check_bounds_of_faults(vocabulary: Vocabulary, model: Model) -> None:
 
 
 def time_passes(vocabulary: Vocabulary, rule: Rule) -> Step:
-    """All timers run down by one, if one runs."""
-    execution = Execution(vocabulary)
-    execution.demand(timers_run(execution))
-    run_down(execution)
-    return Step(rule.name, execution.enabled, execution.writes, vocabulary.leaves, demands=tuple(execution.demands))
+    """Return the step that decrements all running timers. It is enabled if any timer runs."""
+    translator = Execution(vocabulary)
+    translator.demand(timers_run(translator))
+    run_down(translator)
+    return Step(rule.name, translator.enabled, translator.writes, vocabulary.leaves, demands=tuple(translator.demands))
 
 
 def _held_back(step: Step, steps: Sequence[Step], model: Model) -> Step:
-    """A step by which time passes: only while no prompt step is possible.
-
-    Only those prompt steps hold it back of which it is known exactly when they are possible.
-    """
-    holding = {one.name for one in model.rules if one.timing is Timing.PROMPT and not _takes_turns(model, one)}
+    """Disable a tick while a prompt step is enabled. Only prompt steps with an exact guard are considered."""
+    urgent = {rule.name for rule in model.rules if rule.timing is Timing.PROMPT and not _takes_turns(model, rule)}
     conditions = []
-    for guard in (one.narrow_guard for one in steps if one.name in holding):
+    for guard in (other.narrow_guard for other in steps if other.name in urgent):
         if not any(map(is_any, within(guard))):
-            free = {one.get_id(): one for one in within(guard) if z3.is_const(one) and "!" in one.decl().name()}
+            free = {term.get_id(): term for term in within(guard) if z3.is_const(term) and "!" in term.decl().name()}
             conditions.append(z3.ForAll([*free.values()], z3.Not(guard)) if free else z3.Not(guard))
-    demands = (*step.demands, *((one, None) for one in conditions))
+    demands = (*step.demands, *((term, None) for term in conditions))
     return replace(step, guard=z3.And(step.guard, *conditions), demands=demands)
 
 
 def _takes_turns(model: Model, rule: Rule) -> bool:
-    """Whether a message has to wait for others, which formulas do not know."""
+    """Return whether delivery depends on the order of messages, which the formulas do not track."""
     return rule.network is not None and model.networks[rule.network].order is Order.FIFO
 
 
 def _least(model: Model) -> int:
-    """The smallest number of nodes that the model takes."""
     for n in range(1, model.parameters["n"]):
         with suppress(ConclaveError):
             return int(type(model)(**{**model.parameters, "n": n}).parameters["n"])
@@ -218,10 +214,10 @@ def _least(model: Model) -> int:
 
 
 def _translated(vocabulary: Vocabulary, rule: Rule, leaves: Mapping[str, Leaf]) -> Step:
-    """A rule as a formula; one of the language itself that cannot be translated is named, not a line of Conclave."""
+    """Translate a rule. If a built-in rule fails, name the rule rather than a line of Conclave."""
     try:
         return step_of(vocabulary, rule, leaves)
-    except (Untranslatable, z3.Z3Exception):  # outside of its method, such as an actor that formulas do not know
+    except (Untranslatable, z3.Z3Exception):  # outside of its method, such as an untranslatable actor
         raise ModelMistake(f"the step {rule.name} cannot be translated for every n", REMEDY, rule.position) from None
     except ModelMistake as mistake:
         if not _is_of_the_language(mistake.position):
@@ -234,110 +230,110 @@ def _is_of_the_language(position: Position | None) -> bool:
 
 
 def step_of(vocabulary: Vocabulary, rule: Rule, leaves: Mapping[str, Leaf]) -> Step:
-    """A rule; the constants in it stand for its parameters, and for all that nobody knows."""
-    execution = Execution(vocabulary)
+    """Translate a rule. The free constants of the result stand for its parameters and for havoc values."""
+    translator = Execution(vocabulary)
     arguments: list[Any] = []
     choices: list[tuple[RuleParameter, Any, Any]] = []
     if rule.network is not None:
         variable = vocabulary.attribute(rule.network)
         (net,), kinds = variable.leaves, (variable.leaves[0].keys[0],) * 2 + (variable.kind,)
-        some = [execution.some(name, kind) for name, kind in zip(rule.message_names, kinds, strict=True)]
-        arguments = [value for value, _ in some]
+        fresh = [translator.some(name, kind) for name, kind in zip(rule.message_names, kinds, strict=True)]
+        arguments = [value for value, _ in fresh]
         for kind, value in zip(kinds, arguments, strict=True):
-            execution.demand(kind.holds(value))
-        (_, (target,)), (_, (source,)), (_, message) = some
+            translator.demand(kind.holds(value))
+        (_, (target,)), (_, (source,)), (_, message) = fresh
         keys = (source, target, *message)
-        if variable.ends:  # nothing is on its way where there is no link
-            execution.demand(variable.has_link(source, target))
-        execution.demand(as_term(execution.read(net, keys)))
-        left = execution.witness(execution.anything(z3.BoolSort()), Exactly(net.copies(*keys) > 1))  # another one
+        if variable.ends:  # no message is in transit where there is no link
+            translator.demand(variable.has_link(source, target))
+        translator.demand(as_term(translator.read(net, keys)))
+        left = translator.witness(translator.anything(z3.BoolSort()), Exactly(net.copies(*keys) > 1))  # a copy is left
         if net.value is COPIES:
             left = net(*keys) + (1 if rule.action is Action.DUPLICATE else -1)
-        execution.write(net, Write(TRUE, keys, left))
+        translator.write(net, Write(TRUE, keys, left))
     if rule.receivers is not None:
-        execution.demand(_receives(execution, rule.name, arguments[0]))
+        translator.demand(_receives(translator, rule.name, arguments[0]))
     if rule.action is Action.METHOD:
         assert rule.function is not None
-        found = mark_of(vocabulary.cls, rule.name)
-        for one in rule.parameters:
-            declared = _crashing(vocabulary, rule) if found is None else found[1].parameters[one.name]
-            arguments.append(_argument(execution, one.name, declared.of if isinstance(declared, Uniform) else declared))
-            choices.append((one, declared, arguments[-1]))
-        if not execution.is_over and rule.actor is not None and (rule.acts or rule.network is not None):
-            execution.demand(is_up(execution, arguments[rule.actor]))
-        if not execution.is_over and rule.acts and vocabulary.attribute("is_paused") is not None:
-            execution.demand(z3.Not(of_model(execution, "is_paused", arguments[rule.actor or 0])))
-        if not execution.is_over and rule.may_hang and vocabulary.attribute("is_hung") is not None:
-            execution.demand(z3.Not(of_model(execution, "is_hung", arguments[rule.actor or 0])))
-        if not execution.is_over:
-            _perform(execution, rule, arguments)
-    step = Step(rule.name, execution.enabled, dict(execution.writes), leaves, arguments)
-    branches = (*execution.branches, Branch(execution.enabled, rule.position, rule.name))
+        mark = mark_of(vocabulary.cls, rule.name)
+        for arg in rule.parameters:
+            declared = _crashing(vocabulary, rule) if mark is None else mark[1].parameters[arg.name]
+            arguments.append(
+                _argument(translator, arg.name, declared.of if isinstance(declared, Uniform) else declared)
+            )
+            choices.append((arg, declared, arguments[-1]))
+        if not translator.is_over and rule.actor is not None and (rule.acts or rule.network is not None):
+            translator.demand(is_up(translator, arguments[rule.actor]))
+        if not translator.is_over and rule.acts and vocabulary.attribute("is_paused") is not None:
+            translator.demand(z3.Not(of_model(translator, "is_paused", arguments[rule.actor or 0])))
+        if not translator.is_over and rule.may_hang and vocabulary.attribute("is_hung") is not None:
+            translator.demand(z3.Not(of_model(translator, "is_hung", arguments[rule.actor or 0])))
+        if not translator.is_over:
+            _perform(translator, rule, arguments)
+    step = Step(rule.name, translator.enabled, dict(translator.writes), leaves, arguments)
+    branches = (*translator.branches, Branch(translator.enabled, rule.position, rule.name))
     narrow_guard = step.guard
     for choice in choices:
-        narrow_guard = narrowed(execution, narrow_guard, *choice)
-    return replace(step, demands=tuple(execution.demands), branches=branches, narrow_guard=narrow_guard)
+        narrow_guard = narrowed(translator, narrow_guard, *choice)
+    return replace(step, demands=tuple(translator.demands), branches=branches, narrow_guard=narrow_guard)
 
 
-def _receives(execution: Execution, name: str, target: Term) -> Term:
-    """Whether a node takes messages by a rule: one that ``at`` names, or one that it names in no other rule."""
-    cls = execution.vocabulary.cls
-    marks = {one: mark_of(cls, one) for one in cls.rule_names}
-    own = marks.pop(name)
-    assert own is not None
-    if own[1].at is not None:
-        return as_term(execution.kind(own[1].at).holds(target))
-    others = [one[1].at for one in marks.values() if one is not None and one[1].network is own[1].network]
-    return z3.And([z3.Not(execution.kind(one).holds(target)) for one in others if one is not None])
+def _receives(translator: Execution, name: str, target: Term) -> Term:
+    """State that ``target`` receives by this rule: its ``at`` includes the target, or no other rule's ``at`` does."""
+    cls = translator.vocabulary.cls
+    marks = {rule: mark_of(cls, rule) for rule in cls.rule_names}
+    mark = marks.pop(name)
+    assert mark is not None
+    if mark[1].at is not None:
+        return as_term(translator.kind(mark[1].at).holds(target))
+    domains = [other[1].at for other in marks.values() if other is not None and other[1].network is mark[1].network]
+    return z3.And([z3.Not(translator.kind(domain).holds(target)) for domain in domains if domain is not None])
 
 
 def _crashing(vocabulary: Vocabulary, rule: Rule) -> Any:
-    """The parties that crash or restart by a rule of the language."""
     parties = vocabulary.cls.declared_parties.values()
-    return next(one for one in parties if rule.name in (f"{word}_{one.name}".lower() for word in ("crash", "restart")))
+    return next(p for p in parties if rule.name in (f"{verb}_{p.name}".lower() for verb in ("crash", "restart")))
 
 
-def _perform(execution: Execution, rule: Rule, arguments: Sequence[Any]) -> None:
-    """Execute the method of a rule, and count it if the method leaves that to the language."""
+def _perform(translator: Execution, rule: Rule, arguments: Sequence[Any]) -> None:
+    """Execute the method of a rule, and decrement its fault budget unless the method does so itself."""
     assert rule.function is not None
     if rule.counter is None:
-        execution.call(rule.function, [SELF, *arguments])
+        translator.call(rule.function, [SELF, *arguments])
         return
-    (leaf,) = execution.vocabulary.attribute(rule.counter).leaves
-    left = execution.read(leaf, ())
-    execution.demand(as_term(left > 0))
-    execution.call(rule.function, [SELF, *arguments])
-    if execution.is_over:
+    (leaf,) = translator.vocabulary.attribute(rule.counter).leaves
+    left = translator.read(leaf, ())
+    translator.demand(as_term(left > 0))
+    translator.call(rule.function, [SELF, *arguments])
+    if translator.is_over:
         return
-    now, lowered = as_term(execution.read(leaf, ())), as_term(left - 1)
-    if known(now == lowered) is not True:
-        execution.write(
-            leaf, Write(TRUE, (), z3.If(now < left, now, lowered) if leaf.name in execution.writes else lowered)
+    now, less = as_term(translator.read(leaf, ())), as_term(left - 1)
+    if known(now == less) is not True:
+        translator.write(
+            leaf, Write(TRUE, (), z3.If(now < left, now, less) if leaf.name in translator.writes else less)
         )
 
 
-def _argument(execution: Execution, name: str, declared: Any) -> Any:
-    """Any value of a parameter; a mistake where its type cannot be translated, which matters only if it is used."""
+def _argument(translator: Execution, name: str, declared: Any) -> Any:
+    """Return an arbitrary argument. An untranslatable type yields a mistake, which is raised only on use."""
     try:
-        kind = execution.kind(declared)
+        kind = translator.kind(declared)
     except ModelMistake as mistake:
         return mistake
-    found, _ = execution.some(name, kind)
-    execution.demand(kind.holds(found))
-    return found
+    value, _ = translator.some(name, kind)
+    translator.demand(kind.holds(value))
+    return value
 
 
 def beginning_of(vocabulary: Vocabulary, leaves: Mapping[str, Leaf]) -> Step:
-    """A step out of nowhere, after which the state is an initial one."""
+    """Return a step from an arbitrary state to an initial state."""
     starts = {name: start_of(vocabulary, leaf) for name, leaf in leaves.items()}
-    writes = {name: (_everywhere(vocabulary, leaves[name], one),) for name, one in starts.items() if one is not UNTOLD}
+    writes = {name: (_everywhere(vocabulary, leaves[name], v),) for name, v in starts.items() if v is not UNTOLD}
     return Step("the beginning", TRUE, writes, leaves, is_first=True)
 
 
 def _everywhere(vocabulary: Vocabulary, leaf: Leaf, start: Any) -> Write:
-    """What a variable starts with, written at once."""
-    execution = Execution(vocabulary)
-    keys = [execution.fresh("key", kind) for kind in leaf.keys]
+    translator = Execution(vocabulary)
+    keys = [translator.fresh("key", kind) for kind in leaf.keys]
     value = start
     if isinstance(start, ForEach):
         value = start.at(keys[0], leaf.keys[0])
@@ -345,7 +341,7 @@ def _everywhere(vocabulary: Vocabulary, leaf: Leaf, start: Any) -> Write:
 
 
 def _is_naming(vocabulary: Vocabulary, leaf: Leaf) -> bool:
-    """Whether a variable starts with each value of its type exactly once."""
+    """Return whether a variable initially holds each value of its type exactly once."""
     declared, start = vocabulary.declaration(leaf), None
     with suppress(ModelMistake):
         start = declared_value(Execution(vocabulary), getattr(declared, "initial", None))
@@ -355,11 +351,11 @@ def _is_naming(vocabulary: Vocabulary, leaf: Leaf) -> bool:
     return key.low is not None and known(leaf.value.high - leaf.value.low == key.high - key.low) is True
 
 
-# Questions that need no lemma.
+# Queries that need no lemmas.
 
 
 def _is_possible(vocabulary: Vocabulary, *conditions: Term) -> bool:
-    """Whether conditions may all be true, as far as this is seen without what they say of all or some values."""
+    """Return False only if the quantifier-free conjuncts of ``conditions`` are unsatisfiable."""
     solver = z3.SimpleSolver()
     solver.set("rlimit", 1_000_000)
     for part in conjuncts(z3.And(conditions)):
@@ -369,14 +365,14 @@ def _is_possible(vocabulary: Vocabulary, *conditions: Term) -> bool:
 
 
 def _may_change(vocabulary: Vocabulary, step: Step, name: str) -> bool:
-    """Whether a step may write another value than the one that a variable is taken to have for ever.
+    """Return whether ``step`` may write another value to a variable that is assumed constant.
 
-    What the step demands after the write does not count: it was translated as if the variable had not changed.
+    Guards after the write are ignored, because they were translated as if the variable had not changed.
     """
     value = as_term(vocabulary.constants[name])
     return any(
         _is_possible(
-            vocabulary, write.enabled, write.condition, *(one.inside for one in write.rounds), write.value != value
+            vocabulary, write.enabled, write.condition, *(loop.inside for loop in write.rounds), write.value != value
         )
         for write in step.writes.get(name, ())
     )

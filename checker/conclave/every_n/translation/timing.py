@@ -1,4 +1,4 @@
-"""Timers, which run down by themselves: true time, and the clocks of nodes, which may drift."""
+"""Translates timers, which follow either true time or the possibly drifting clock of a node."""
 
 from __future__ import annotations
 
@@ -12,29 +12,29 @@ from conclave.every_n.translation.machine import Machine
 from conclave.every_n.translation.signature import TRUE, Leaf, Term, as_term
 
 
-def timers_run(execution: Machine, *clock: Any) -> Term:
-    """Whether any timer runs, or any that follows the clock of a node, or true time (None)."""
-    found = []
-    for leaf, keys, others in _timers(execution, *clock):
-        is_one = [kind.holds(key) for key, kind in zip(keys, leaf.keys, strict=True)]
-        inside = z3.And(as_term(execution.read(leaf, keys) > 0), *is_one)
-        found.append(z3.Exists(others, inside) if others else inside)
-    return z3.Or(found)
+def timers_run(translator: Machine, *clock: Any) -> Term:
+    """State that some timer runs. ``clock`` restricts this to one node's clock, or to true time if it is None."""
+    cases = []
+    for leaf, keys, free_keys in _timers(translator, *clock):
+        guards = [kind.holds(key) for key, kind in zip(keys, leaf.keys, strict=True)]
+        is_running = z3.And(as_term(translator.read(leaf, keys) > 0), *guards)
+        cases.append(z3.Exists(free_keys, is_running) if free_keys else is_running)
+    return z3.Or(cases)
 
 
-def run_down(execution: Machine, *clock: Any) -> None:
-    """Every timer that runs goes down by one, or every one that follows a clock."""
-    for leaf, keys, others in _timers(execution, *clock):
-        left = as_term(execution.read(leaf, keys))
-        rounds = tuple(Round(one, TRUE) for one in others)
-        execution.write(leaf, Write(execution.path, keys, z3.If(left > 0, left - 1, left), rounds))
+def run_down(translator: Machine, *clock: Any) -> None:
+    """Decrement all running timers, or only those that follow ``clock``."""
+    for leaf, keys, free_keys in _timers(translator, *clock):
+        remaining = as_term(translator.read(leaf, keys))
+        loop_vars = tuple(Round(key, TRUE) for key in free_keys)
+        translator.write(leaf, Write(translator.path, keys, z3.If(remaining > 0, remaining - 1, remaining), loop_vars))
 
 
-def _timers(execution: Machine, *clock: Any) -> Iterator[tuple[Leaf, tuple[Term, ...], list[Term]]]:
-    """Timers with their keys, and those of the keys that may have any value."""
-    for leaf in (one for one in execution.vocabulary.leaves.values() if one.value in execution.vocabulary.timers):
-        is_of_node = leaf.keys[:1] == (execution.vocabulary.kind_of_nodes,)
-        if not clock or is_of_node == (clock[0] is not None):
-            told = clock if is_of_node else ()
-            others = [execution.fresh("key", kind) for kind in leaf.keys[len(told) :]]
-            yield leaf, (*told, *others), others
+def _timers(translator: Machine, *clock: Any) -> Iterator[tuple[Leaf, tuple[Term, ...], list[Term]]]:
+    """Yield each timer with its keys, and the subset of the keys that range freely."""
+    for leaf in (leaf for leaf in translator.vocabulary.leaves.values() if leaf.value in translator.vocabulary.timers):
+        is_per_node = leaf.keys[:1] == (translator.vocabulary.kind_of_nodes,)
+        if not clock or is_per_node == (clock[0] is not None):
+            fixed_keys = clock if is_per_node else ()
+            free_keys = [translator.fresh("key", kind) for kind in leaf.keys[len(fixed_keys) :]]
+            yield leaf, (*fixed_keys, *free_keys), free_keys

@@ -1,4 +1,4 @@
-"""The variables of a model are read and written: maps, records, sets and the links of networks."""
+"""Symbolic reads and writes of state variables: maps, records, sets and network links."""
 
 from __future__ import annotations
 
@@ -22,29 +22,27 @@ from conclave.every_n.translation.signature import COPIES, TRUE, Kind, Term, as_
 THROUGH_SELF = "change the variable itself: self.x[i].field = ..., self.x[i].add(...)"
 
 
-def under(run: Machine, place: Place, key: Any) -> Place:
-    """What is under a key of a map, or at an index of a queue."""
+def under(ctx: Machine, place: Place, key: Any) -> Place:
+    """Return the entry of a map or queue at ``key``."""
     if place.is_queue:
-        return queues.element_at(run, place, _of_sort(key, z3.IntSort(), place))
+        return queues.element_at(ctx, place, _of_sort(key, z3.IntSort(), place))
     if not place.is_map:
         raise Untranslatable("an index of something that is no map or queue")
     return replace(place, keys=(*place.keys, next_key(place, key)))
 
 
 def next_key(place: Place, key: Any) -> Term:
-    """A value as the next key of a place."""
     return _of_sort(key, place.leaf.keys[len(place.keys)].sort, place)
 
 
 def _of_sort(key: Any, sort: Any, place: Place) -> Term:
-    found = term(key)
-    if found.sort() != sort:
+    result = term(key)
+    if result.sort() != sort:
         raise Untranslatable(f"which has another type than the keys of {place.leaf.title}")
-    return found
+    return result
 
 
 def field(place: Place, name: str) -> Place:
-    """A field of the record in a place."""
     kind = place.kind
     if not isinstance(kind, RecordKind) or name not in kind.fields:
         raise Untranslatable("which is no field")
@@ -52,118 +50,111 @@ def field(place: Place, name: str) -> Place:
     return replace(place, leaves=leaves, kind=kind.fields[name])
 
 
-def stamp(run: Machine, place: Place) -> dict[str, tuple[Write, ...]]:
-    """What has been written to the functions of a place so far."""
-    return {leaf.name: run.writes.get(leaf.name, ()) for leaf in place.leaves}
+def stamp(ctx: Machine, place: Place) -> dict[str, tuple[Write, ...]]:
+    return {leaf.name: ctx.writes.get(leaf.name, ()) for leaf in place.leaves}
 
 
-def is_as_stamped(run: Machine, made: Any) -> bool:
-    """Whether nothing has been written to some functions since a ``stamp``."""
-    return all(len(run.writes.get(name, ())) == len(writes) for name, writes in made.items())
+def is_as_stamped(ctx: Machine, earlier: Any) -> bool:
+    return all(len(ctx.writes.get(name, ())) == len(writes) for name, writes in earlier.items())
 
 
-def loaded(run: Machine, place: Place) -> Any:
-    """What a place holds now. A map stays a place, which can be read as long as the map does not change."""
-    _check_held(run, place)
+def loaded(ctx: Machine, place: Place) -> Any:
+    """Read a place. A map remains a place, which can be read as long as the map does not change."""
+    _check_held(ctx, place)
     if place.is_set:
-        return contents(run, place)
+        return contents(ctx, place)
     if place.is_queue:
-        return queues.elements(run, place)
+        return queues.elements(ctx, place)
     if place.is_map:
-        return replace(place, held=stamp(run, place))
+        return replace(place, held=stamp(ctx, place))
     if not place.is_value:
         raise Untranslatable(what="a whole network as a value")
-    parts = [run.read(leaf, place.keys) for leaf in place.leaves]
+    parts = [ctx.read(leaf, place.keys) for leaf in place.leaves]
     if isinstance(place.kind, Kind):
-        return typed(run, parts[0], place.kind)
+        return typed(ctx, parts[0], place.kind)
     return place.kind.value([as_term(part) for part in parts])
 
 
-def _check_held(run: Machine, place: Place) -> None:
-    """A local name holds a copy, which formulas do not keep of a map."""
-    if place.held is not None and not is_as_stamped(run, place.held):
+def _check_held(ctx: Machine, place: Place) -> None:
+    """Refuse a stale alias of a map. In Python the local name holds a copy, which the formulas do not keep."""
+    if place.held is not None and not is_as_stamped(ctx, place.held):
         raise Untranslatable("a map that has changed since it got this name", "read it through self")
 
 
-def contents(run: Machine, of: Place) -> Elements:
-    """What is in a set, or on its way over a link, now: whatever is written later."""
-    leaf, made = of.leaf, run.writes.get(of.leaf.name, ())
-    run.touch(leaf, (*of.keys, *run.some("x", of.kind)[1]))
+def contents(ctx: Machine, place: Place) -> Elements:
+    """Return the current contents of a set or link. Later writes do not affect the result."""
+    leaf, writes = place.leaf, ctx.writes.get(place.leaf.name, ())
+    ctx.touch(leaf, (*place.keys, *ctx.some("x", place.kind)[1]))
 
-    def keys(one: Any) -> Keys:
-        return (*of.keys, *parts_of(of.kind, one))
+    def keys(value: Any) -> Keys:
+        return (*place.keys, *parts_of(place.kind, value))
 
-    def holds(one: Any) -> Term:
-        return z3.And(of.kind.holds(one), as_term(run.held(leaf, keys(one), made)))
+    def is_member(value: Any) -> Term:
+        return z3.And(place.kind.holds(value), as_term(ctx.held(leaf, keys(value), writes)))
 
-    def copies(one: Any) -> Term:
-        known = run.vocabulary.constants.get(leaf.name)
-        return value_after(leaf, made, keys(one)) if known is None else known
+    def copies(value: Any) -> Term:
+        constant = ctx.vocabulary.constants.get(leaf.name)
+        return value_after(leaf, writes, keys(value)) if constant is None else constant
 
     if not leaf.is_network:
-        return Elements(of.kind, holds, is_set=True)
+        return Elements(place.kind, is_member, is_set=True)
     return Elements(
-        of.kind,
-        holds,
+        place.kind,
+        is_member,
         may_repeat=True,
         copies=copies if leaf.value is COPIES else None,
-        weight=lambda one: exact_copies(leaf, made, keys(one)),
-        most=run.vocabulary.capacities.get(leaf.name, ROOM),
+        weight=lambda value: exact_copies(leaf, writes, keys(value)),
+        most=ctx.vocabulary.capacities.get(leaf.name, ROOM),
     )
 
 
-def contains(run: Machine, of: Place, value: Any) -> Any:
-    """Whether a value is in a set."""
-    _check_held(run, of)
-    is_one, parts = as_element(of.kind, value)
-    found = run.read(of.leaf, (*of.keys, *parts))
-    return found if is_one is TRUE else z3.And(is_one, found)
+def contains(ctx: Machine, place: Place, value: Any) -> Any:
+    _check_held(ctx, place)
+    is_present, parts = as_element(place.kind, value)
+    is_member = ctx.read(place.leaf, (*place.keys, *parts))
+    return is_member if is_present is TRUE else z3.And(is_present, is_member)
 
 
 def changeable(place: Any) -> Place:
-    """A place that is to be changed."""
+    """Return ``place`` if it may be written, and otherwise refuse it."""
     if not isinstance(place, Place) or place.held is not None:
         raise Untranslatable("a change of something that is not reached through self", THROUGH_SELF)
     return place
 
 
-def put(run: Machine, place: Place, value: Any) -> None:
-    """Give a place a value."""
+def put(ctx: Machine, place: Place, value: Any) -> None:
     if place.is_set and isinstance(value, OneOf):
-        clear(run, place)
+        clear(ctx, place)
         for element in value:
-            include(run, place, element, TRUE)
+            include(ctx, place, element, TRUE)
     elif place.is_set and (isinstance(value, Elements) or is_array(value)):
-        _fill(run, place, array_elements(run, value) if is_array(value) else value)
+        _fill(ctx, place, array_elements(ctx, value) if is_array(value) else value)
     elif place.is_value:
         for leaf, new in zip(place.leaves, parts_of(place.kind, value), strict=True):
-            if leaf.value.bare in run.vocabulary.endless:
-                run.demand(new < leaf.value.high)
-            for fact in known_counts(run, new):
-                run.demand(fact)
-            run.write(leaf, Write(run.path, place.keys, new))
+            if leaf.value.bare in ctx.vocabulary.endless:
+                ctx.demand(new < leaf.value.high)
+            for fact in known_counts(ctx, new):
+                ctx.demand(fact)
+            ctx.write(leaf, Write(ctx.path, place.keys, new))
     else:
         raise Untranslatable("an assignment of more than a simple value, a record or a set")
 
 
-def include(run: Machine, of: Place, value: Any, is_in: Term) -> None:
-    """Add an element to a set, or discard it."""
-    is_one, parts = as_element(of.kind, value)
-    run.write(of.leaf, Write(run.path if is_one is TRUE else z3.And(run.path, is_one), (*of.keys, *parts), is_in))
+def include(ctx: Machine, place: Place, value: Any, is_in: Term) -> None:
+    valid, parts = as_element(place.kind, value)
+    ctx.write(place.leaf, Write(ctx.path if valid is TRUE else z3.And(ctx.path, valid), (*place.keys, *parts), is_in))
 
 
-def _fill(run: Machine, place: Place, value: Elements) -> None:
-    """Let a set consist of some elements of its own type."""
+def _fill(ctx: Machine, place: Place, value: Elements) -> None:
     if str(value.kind) != str(place.kind):
         raise Untranslatable("an assignment of elements of another type")
-    element, parts = run.some("x", place.kind)
-    rounds = tuple(Round(one, kind.holds(one)) for one, kind in zip(parts, place.kind.parts, strict=True))
-    is_one = z3.And(run.path, *(one.inside for one in rounds))
-    run.write(place.leaf, Write(is_one, (*place.keys, *parts), value.holds(element), rounds))
+    element, parts = ctx.some("x", place.kind)
+    loop_vars = tuple(Round(var, kind.holds(var)) for var, kind in zip(parts, place.kind.parts, strict=True))
+    is_present = z3.And(ctx.path, *(var.inside for var in loop_vars))
+    ctx.write(place.leaf, Write(is_present, (*place.keys, *parts), value.holds(element), loop_vars))
 
 
-def clear(run: Machine, place: Place, rounds: tuple[Round, ...] = ()) -> None:
-    """Nothing is left in a set or on a link."""
-    _, parts = run.some("x", place.kind)
-    rounds = (*rounds, *(Round(one, kind.holds(one)) for one, kind in zip(parts, place.kind.parts, strict=True)))
-    run.write(place.leaf, Write(run.path, (*place.keys, *parts), nothing(place.leaf), rounds))
+def clear(ctx: Machine, place: Place, loop_vars: tuple[Round, ...] = ()) -> None:
+    _, parts = ctx.some("x", place.kind)
+    loop_vars = (*loop_vars, *(Round(var, kind.holds(var)) for var, kind in zip(parts, place.kind.parts, strict=True)))
+    ctx.write(place.leaf, Write(ctx.path, (*place.keys, *parts), nothing(place.leaf), loop_vars))

@@ -1,4 +1,4 @@
-"""What a model declares, for an unknown number of nodes."""
+"""The vocabulary of a model: its state variables and types, with n symbolic."""
 
 from __future__ import annotations
 
@@ -19,10 +19,10 @@ from conclave.language.domains import Domain, Fifo
 
 @dataclass(frozen=True, eq=False)
 class Variable:
-    """A variable of a model: a function for each part of the values that it holds.
+    """A state variable, with one function per scalar part of its values.
 
-    kind: the type of these values; of the elements of a set, and of the messages of a network. declared: how it is
-    declared. ends: of a network whose links are between several types, these.
+    ``kind``: the type of its values, of a set's elements, or of a network's messages.
+    ``ends``: the endpoint types of a network that links several types.
     """
 
     leaves: tuple[Leaf, ...]
@@ -31,23 +31,24 @@ class Variable:
     ends: tuple[Kind, ...] = ()
 
     def has_link(self, source: Term, target: Term) -> Term:
-        """Whether there is a link of a network from one to another."""
-        return z3.Or([z3.And(one.holds(source), other.holds(target)) for one, other in permutations(self.ends, 2)])
+        return z3.Or([z3.And(a.holds(source), b.holds(target)) for a, b in permutations(self.ends, 2)])
 
 
 @dataclass(eq=False)
 class Vocabulary:
-    """The variables and parameters of a model, and what is noted of them while its rules are read.
+    """The variables and parameters of a model, and the facts collected while its rules are translated.
 
-    variables: by name; a mistake where one cannot be translated, which matters only to those who use it.
-    constants: functions that no step ever changes, with their value. kinds: the types of what has a name in formulas.
-    declared: numeric types, by the number of their declaration. ordered: types whose values the rules compare by size.
-    endless: types of endless numbers. What comes after the last one that a run gets to is as unknown as n.
-    timers: types of what runs down by itself. counts: numbers of elements, see ``Count``. totals: see ``Total``.
-    histories: what lemmas say of earlier states. counts_messages: whether formulas know how many messages like one are
-    on their way. has_ring: whether rules count nodes modulo n. least: the smallest number of nodes. parties: the type
-    of all parties that are no nodes. witnesses: by the name of an open value. capacities: of the links of networks.
-    forgetting_nothing: the networks from which a message does not vanish when it arrives.
+    ``variables``: by name. An untranslatable one is a mistake, which is raised only on use.
+    ``constants``: the values of the functions that no step changes.
+    ``kinds``: the types of the named constants in formulas.
+    ``declared``: the integer types, by the ``id`` of their declaration.
+    ``ordered``: the types whose values the rules compare by size.
+    ``unbounded``: the types of unbounded counters. Their upper bound is symbolic, like n.
+    ``counts``, ``totals``: see ``Cardinality`` and ``MessageTotal``.
+    ``persistent_networks``: the networks that keep a message after delivering it.
+    ``counts_messages``: whether the formulas track the number of copies of each message.
+    ``has_ring``: whether a rule computes modulo n.
+    ``parties``: the type of all external processes.
     """
 
     cls: type[Any]
@@ -75,18 +76,18 @@ class Vocabulary:
 
     @property
     def leaves(self) -> dict[str, Leaf]:
-        """The functions of all variables that can be translated, by name."""
-        known = [one for one in self.variables.values() if isinstance(one, Variable)]
-        return {leaf.name: leaf for variable in known for leaf in variable.leaves}
+        """The functions of all translatable variables, by name."""
+        translated = [variable for variable in self.variables.values() if isinstance(variable, Variable)]
+        return {leaf.name: leaf for variable in translated for leaf in variable.leaves}
 
     def attribute(self, name: str) -> Any:
-        """What ``self.name`` stands for in a method."""
+        """Resolve ``self.name``."""
         if name in self.variables:
             variable = self.variables[name]
             if isinstance(variable, ModelMistake):
                 declared = self.cls.declared_variables[name]
                 if isinstance(declared, Fifo) and declared.initial is None:
-                    return ()  # it stays empty, since what would append to it cannot be translated
+                    return ()  # it stays empty, since no append to it can be translated
                 raise variable
             return variable
         if name in self.parameters:
@@ -95,26 +96,24 @@ class Vocabulary:
 
     @property
     def kind_of_nodes(self) -> Kind:
-        """The type of the nodes."""
         return self.declared[id(self.cls.Node)]
 
     def declare(self, declaration: object, kind: Kind) -> None:
-        """Note the numeric type that a declaration stands for."""
         self.declared[id(declaration)] = kind
-        self._kept.append(declaration)  # Python gives the number of an object that is freed to another
+        self._kept.append(declaration)  # Python may reuse the id of a freed object
 
     def declaration(self, leaf: Leaf) -> Any:
-        """How the variable is declared that a function is part of; None for one that no model declares."""
+        """Return the declaration of the variable that ``leaf`` belongs to, or None for a ghost variable."""
         variable = self.variables.get(leaf.variable)
         return variable.declared if isinstance(variable, Variable) else None
 
     def variable(self, name: str, kind: Kind) -> Term:
-        """A constant of a type, which quantifiers may bind."""
+        """Return a typed constant that quantifiers may bind."""
         self.kinds[name] = kind
         return z3.Const(name, kind.sort)
 
     def kind_of(self, value: Term) -> Kind | None:
-        """The type that a constant or what a variable holds is declared to have."""
+        """Return the declared type of a constant or function application, if it has one."""
         if not is_term(value) or not z3.is_app(value):
             return None
         name = value.decl().name()
@@ -122,11 +121,11 @@ class Vocabulary:
         return leaf.value.bare if leaf is not None else self.kinds.get(name)
 
     def typing(self, formula: Term) -> list[Term]:
-        """That what variables hold is of their types, for all that a formula without quantifiers reads."""
-        found = [self.least <= N, *(kind.low > NOBODY for kind in self.declared.values())]
+        """Return the type invariants for all reads in ``formula`` outside of quantifiers."""
+        facts = [self.least <= N, *(kind.low > NOBODY for kind in self.declared.values())]
         leaves = self.leaves
-        for one in filter(z3.is_app, within(formula, is_deep=False)):
-            leaf = leaves.get(one.decl().name())
+        for term in filter(z3.is_app, within(formula, is_deep=False)):
+            leaf = leaves.get(term.decl().name())
             if leaf is not None and leaf.value.low is not None:
-                found.append(leaf.value.holds(one))
-        return found
+                facts.append(leaf.value.holds(term))
+        return facts

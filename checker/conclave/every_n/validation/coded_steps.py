@@ -1,4 +1,4 @@
-"""Steps as formulas allow them, asked about single steps of an instance."""
+"""Checks concrete steps of an instance against the formulas of their transitions."""
 
 from __future__ import annotations
 
@@ -20,11 +20,11 @@ from conclave.every_n.validation.formula_code import Coder, Function, speaks_of_
 from conclave.every_n.validation.instances import Copies, Instance, Key, Table, Undecided
 
 KEYS = 8
-"""Of the places where nothing is, before a step and after it, so many are looked at."""
+"""Number of random keys that are checked besides those that are present before or after a step."""
 
 
 class CodedStep:
-    """The formulas of a step as functions. ``is_exact``: they say when it is possible, and leave nothing open."""
+    """A transition compiled to Python functions. If ``is_exact``, its guard has no undetermined havoc value."""
 
     def __init__(self, step: Step, coder: Coder) -> None:
         self.step = step
@@ -40,13 +40,13 @@ class CodedStep:
         self._added = {name: [*self._additions(coder.leaves[name], step.writes[name])] for name in self._after}
 
     def _additions(self, leaf: Leaf, writes: Sequence[Write]) -> Iterator[tuple[Function, Sequence[Round]]]:
-        """For each write that may put something into a set or on a link: where, and whether it is there afterwards."""
-        for one in writes:
-            if leaf.value.sort == z3.BoolSort() and known(one.value) is not False:
-                yield self._coder.function(*one.keys, value_after(leaf, writes, one.keys)), one.rounds
+        """For each write that may add to a set or link, yield a function for its keys and their final membership."""
+        for write in writes:
+            if leaf.value.sort == z3.BoolSort() and known(write.value) is not False:
+                yield self._coder.function(*write.keys, value_after(leaf, writes, write.keys)), write.rounds
 
     def allows(self, instance: Instance, arguments: Mapping[str, Any], before: Sequence[Table]) -> bool:
-        """Whether the guard is true. Only for an exact one."""
+        """Return whether the guard holds. This is meaningful only if it is exact."""
         with suppress(Undecided):
             return instance.can_be([partial(self._is_possible, instance, {**instance.constants, **arguments}, before)])
         return False
@@ -57,45 +57,45 @@ class CodedStep:
         arguments: Mapping[str, Any],
         before: Sequence[Table],
         after: Sequence[Table],
-        what: str,
+        label: str,
     ) -> None:
-        """Raises ``Wrong`` unless the formulas allow a step from one state to another."""
+        """Raise ``TranslationMismatch`` unless the formulas allow the step from ``before`` to ``after``."""
         constants = {**instance.constants, **arguments}
         if self.step.is_impossible:
-            place = self._denied(instance, constants, before)
-            raise Wrong(f"{what} is possible, but its formula says that it never is", place)
+            position = self._denied(instance, constants, before)
+            raise Wrong(f"{label} is possible, but its formula says that it never is", position)
         conditions: list[Callable[[Any], bool]] = [partial(self._is_possible, instance, constants, before)]
         checks: dict[str, list[Callable[[Any], bool]]] = {}
         for k, (name, leaf) in enumerate(self._coder.leaves.items()):
             if name in self._after:
-                told = self._looked_at(leaf, instance, before[k], after[k])
-                checks[name] = [partial(self._leads_to, instance, constants, before, name, *one) for one in told]
-                for added, rounds in self._added[name]:
-                    in_one = {str(one.variable): instance.some(one.variable, self._random) for one in rounds}
+                pairs = self._looked_at(leaf, instance, before[k], after[k])
+                checks[name] = [partial(self._leads_to, instance, constants, before, name, *kv) for kv in pairs]
+                for added, loop_vars in self._added[name]:
+                    iteration = {str(loop.variable): instance.some(loop.variable, self._random) for loop in loop_vars}
                     checks[name].append(
-                        partial(_adds, leaf, instance, {**constants, **in_one}, before, after[k], added)
+                        partial(_adds, leaf, instance, {**constants, **iteration}, before, after[k], added)
                     )
             elif before[k] != after[k] and not self.step.is_first:
-                raise Wrong(f"{what} changes {leaf.title}, and its formula does not", self._position)
+                raise Wrong(f"{label} changes {leaf.title}, and its formula does not", self._position)
         with suppress(Undecided):
-            if instance.can_be([*conditions, *(one for some in checks.values() for one in some)]):
+            if instance.can_be([*conditions, *(test for group in checks.values() for test in group)]):
                 return
             if not instance.can_be(conditions):
-                place = self._denied(instance, constants, before)
-                raise Wrong(f"{what} is possible, but its formula says that it is not", place)
-            for name, some in checks.items():
-                if not instance.can_be([*conditions, *some]):
-                    places = [one.position for one in self.step.writes[name] if one.position is not None]
+                position = self._denied(instance, constants, before)
+                raise Wrong(f"{label} is possible, but its formula says that it is not", position)
+            for name, group in checks.items():
+                if not instance.can_be([*conditions, *group]):
+                    sites = [write.position for write in self.step.writes[name] if write.position is not None]
                     title = self._coder.leaves[name].title
                     raise Wrong(
-                        f"{what} gives {title} another value than its formula says", places[-1] if places else None
+                        f"{label} gives {title} another value than its formula says", sites[-1] if sites else None
                     )
-            raise Wrong(f"{what} leads to another state than its formula says", self._position)
+            raise Wrong(f"{label} leads to another state than its formula says", self._position)
 
     def _is_possible(
-        self, instance: Instance, constants: Mapping[str, Any], before: Sequence[Table], open_: Any
+        self, instance: Instance, constants: Mapping[str, Any], before: Sequence[Table], oracle: Any
     ) -> bool:
-        return bool(self.guard(before, constants, instance.values(), open_)[0])
+        return bool(self.guard(before, constants, instance.values(), oracle)[0])
 
     def _leads_to(
         self,
@@ -105,35 +105,33 @@ class CodedStep:
         name: str,
         key: Key,
         value: Any,
-        open_: Any,
+        oracle: Any,
     ) -> bool:
-        """Whether a function has a value after the step."""
-        places = {f"place {k}": one for k, one in enumerate(key)}
-        return bool(self._after[name](before, {**constants, **places}, instance.values(), open_)[0] == value)
+        bindings = {f"place {k}": part for k, part in enumerate(key)}
+        return bool(self._after[name](before, {**constants, **bindings}, instance.values(), oracle)[0] == value)
 
     def _looked_at(self, leaf: Leaf, instance: Instance, before: Table, after: Table) -> Iterator[tuple[Key, Any]]:
-        """Keys of a function, each with the value after a step: all where there is something, and some others."""
+        """Yield keys with their values after the step: all keys that are present, and some random ones."""
         if isinstance(after, dict) and not isinstance(after, Copies):
             yield from after.items()
             return
-        others = {key for _ in range(KEYS) if (key := instance.key(leaf, self._random)) is not None}
-        for key in {*before, *after, *others}:
+        sampled = {key for _ in range(KEYS) if (key := instance.key(leaf, self._random)) is not None}
+        for key in {*before, *after, *sampled}:
             yield key, after[key] if isinstance(after, Copies) else key in after
 
     def _denied(self, instance: Instance, constants: Mapping[str, Any], before: Sequence[Table]) -> Position | None:
-        """Where the condition stands that is wrongly false."""
+        """Return the position of the conjunct of the guard that is wrongly false."""
         for condition, position in self.step.demands:
-            told = self._coder.function(condition)
-            asked = partial(_is_true, told, before, constants, instance.values())
-            if position is not None and not instance.can_be([asked]):
+            function = self._coder.function(condition)
+            test = partial(_is_true, function, before, constants, instance.values())
+            if position is not None and not instance.can_be([test]):
                 return position
         return self._position
 
     @property
     def _position(self) -> Position | None:
-        """Where the step is described, as far as its formulas know."""
-        written = (one.position for writes in self.step.writes.values() for one in writes)
-        return next((one for one in (*(place for _, place in self.step.demands), *written) if one is not None), None)
+        written = (write.position for writes in self.step.writes.values() for write in writes)
+        return next((p for p in (*(p for _, p in self.step.demands), *written) if p is not None), None)
 
 
 def _adds(
@@ -143,20 +141,19 @@ def _adds(
     before: Sequence[Table],
     after: Table,
     added: Function,
-    open_: Any,
+    oracle: Any,
 ) -> bool:
-    """Whether the state after a step has what is written, if it is. What is None where nothing may be, nobody reads."""
-    *key, is_there = added(before, constants, instance.values(), open_)
-    is_read = all(one != NONE or kind.optional is not None for one, kind in zip(key, leaf.keys, strict=True))
+    """Return whether an element that the formulas add is present. Ill-typed None keys are never read."""
+    *key, is_there = added(before, constants, instance.values(), oracle)
+    is_read = all(part != NONE or kind.optional is not None for part, kind in zip(key, leaf.keys, strict=True))
     return not is_there or not is_read or tuple(key) in after
 
 
 def _is_true(
-    function: Function, tables: Sequence[Table], constants: Mapping[str, Any], values: Sequence[Any], open_: Any
+    function: Function, tables: Sequence[Table], constants: Mapping[str, Any], values: Sequence[Any], oracle: Any
 ) -> bool:
-    return bool(function(tables, constants, values, open_)[0])
+    return bool(function(tables, constants, values, oracle)[0])
 
 
 def _places(leaf: Leaf) -> list[Term]:
-    """Constants for the keys of a function."""
     return [z3.Const(f"place {k}", kind.sort) for k, kind in enumerate(leaf.keys)]

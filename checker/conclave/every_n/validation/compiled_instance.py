@@ -1,4 +1,4 @@
-"""A model compiled for one number of nodes, and questions to Z3 about all of its well-typed states."""
+"""A model compiled for one number of nodes, with Z3 queries over all of its well-typed states."""
 
 from __future__ import annotations
 
@@ -28,14 +28,14 @@ from conclave.smt.translate import Translator
 from conclave.smt.variables import state_vector
 
 LARGEST = 2_000_000
-"""An instance is compiled only if its steps times its cells are not more."""
+"""An instance is compiled only if its number of steps times its number of cells is at most this."""
 
 
 @dataclass(frozen=True, order=True)
 class Size:
-    """An instance has so many ``nodes``, and its unbounded counters have so many ``numbers``.
+    """The number of ``nodes`` of an instance, and the number of values (``numbers``) of its unbounded counters.
 
-    Links whose capacity is left open hold two messages fewer.
+    Links of open size have a capacity of ``numbers - 2``.
     """
 
     nodes: int
@@ -43,26 +43,26 @@ class Size:
 
 
 def with_size(model: Model, size: Size) -> Model:
-    """The same configuration with another size. Raises ``ConclaveError`` if there is none."""
-    room = {one.name: size.numbers - 2 for one in open_sizes(model) if one.keyword}
-    return type(model)(**{**model.parameters, "n": size.nodes, **({SIZES: room} if room else {})})
+    """Return the same configuration with another size. Raises ``ConclaveError`` if the model rejects it."""
+    capacities = {link.name: size.numbers - 2 for link in open_sizes(model) if link.keyword}
+    return type(model)(**{**model.parameters, "n": size.nodes, **({SIZES: capacities} if capacities else {})})
 
 
 @dataclass
 class Budget:
-    """What Z3 may still do for some questions, in its own units: about three million take a second."""
+    """Z3 resource units shared by several queries. About three million take a second."""
 
     left: int
 
     def ask(self, solver: Any) -> Any:
-        """The answer of a solver: unknown if nothing is left."""
+        """Run ``solver`` and charge its work. The result is unknown if the budget is exhausted."""
         if self.left <= 0:
             return z3.unknown
         solver.set("rlimit", self.left)
         before = _spent(solver)
-        answer = check(solver)
+        result = check(solver)
         self.left -= (_spent(solver) - before) % 2**32
-        return answer
+        return result
 
 
 def _spent(solver: Any) -> int:
@@ -71,11 +71,11 @@ def _spent(solver: Any) -> int:
 
 
 class CompiledInstance:
-    """cells: the state, as expressions. Raises ``NoAnswer`` if the model is too large, and as the compiler does."""
+    """A compiled model with symbolic ``cells``. Raises ``Inconclusive`` if it is too large, and compiler errors."""
 
     def __init__(self, model: Model, rules: Rules, size: Size) -> None:
         self.model, self.rules, self.size = model, rules, size
-        if _steps(model) * sum(of.width for of in model.variables.values()) > LARGEST:
+        if _steps(model) * sum(typ.width for typ in model.variables.values()) > LARGEST:
             raise NoAnswer
         self.system = _for_any_state(model, {leaf.variable for leaf in rules.leaves.values()})
         self.terms = Terms()
@@ -87,19 +87,19 @@ class CompiledInstance:
         self.cells = [self._cell(cell.number) for cell in self.system.cells]
         self._by_number = dict(enumerate(self.cells))
         self._own: dict[Expr, Expr] = {}
-        for of, numbers in self.system.places.values():
-            while isinstance(of, MapType):
-                of = of.of
-            for start in range(0, len(numbers), of.width):
-                self._note_type(of, [self.cells[one] for one in numbers[start : start + of.width]])
+        for typ, numbers in self.system.places.values():
+            while isinstance(typ, MapType):
+                typ = typ.of
+            for start in range(0, len(numbers), typ.width):
+                self._note_type(typ, [self.cells[number] for number in numbers[start : start + typ.width]])
 
-    def _note_type(self, of: Type, leaves: Sequence[Expr]) -> None:
-        """A question gets the typing of those cells alone that it speaks of: all others may hold their first values."""
-        if conditions := typed(of, self._translator.values(leaves)):
+    def _note_type(self, typ: Type, leaves: Sequence[Expr]) -> None:
+        """Record a type invariant per cell. A query includes only those of its own cells; others take defaults."""
+        if conditions := typed(typ, self._translator.values(leaves)):
             self._typing |= dict.fromkeys(cells_in(leaves), z3.And(conditions))
 
     def own(self, expr: Expr) -> Expr:
-        """An expression of the transition system, over ``cells``."""
+        """Rebuild an expression of the transition system over ``cells``."""
         return rebuilt(self.terms, expr, self._by_number, self._own)
 
     def _cell(self, number: int) -> Expr:
@@ -111,7 +111,6 @@ class CompiledInstance:
         return terms.cell(number, cell.leaf.low, cell.leaf.high, cell.kind)
 
     def literal(self, leaf: ScalarLeaf | FifoLeaf, value: Any, is_bool: bool) -> Expr:
-        """A known value of a cell."""
         if isinstance(leaf, ScalarLeaf):
             return self.terms.bool(bool(value)) if is_bool else self.terms.int(value)
         queue = self.terms.fifo_empty(leaf.bits, leaf.capacity)
@@ -119,16 +118,15 @@ class CompiledInstance:
             queue = self.terms.push(queue, self.terms.int(packed))
         return queue
 
-    # Further unknowns.
+    # Auxiliary unknowns.
 
     def some_truth(self) -> Expr:
-        """Any truth value."""
         self._count += 1
         self._values[self._count - 1] = z3.Bool(f"unknown {self._count}")
         return self.terms.cell(self._count - 1, 0, 1, Kind.BOOL)
 
     def some_number(self, low: int, high: int) -> Expr:
-        """Any number from ``low`` to ``high``."""
+        """Return an arbitrary integer from ``low`` to ``high``, inclusive."""
         if high <= low:
             return self.terms.int(low)
         self._count += 1
@@ -138,56 +136,55 @@ class CompiledInstance:
             self._typing[self._count - 1] = z3.ULE(term, high - low)
         return self.terms.cell(self._count - 1, low, high, Kind.INT)
 
-    def some(self, of: Type) -> list[Expr]:
-        """The leaves of any value of a type."""
+    def some(self, typ: Type) -> list[Expr]:
         leaves = [
             self.some_truth() if is_bool else self.some_number(leaf.low, leaf.high)
-            for leaf, is_bool in zip(of.scalar_leaves, bool_leaves(of), strict=True)
+            for leaf, is_bool in zip(typ.scalar_leaves, bool_leaves(typ), strict=True)
         ]
-        if not of.is_scalar:
-            self._note_type(of, leaves)
+        if not typ.is_scalar:
+            self._note_type(typ, leaves)
         return leaves
 
-    # Questions.
+    # Queries.
 
     @cached_property
     def is_initial(self) -> Expr:
-        """That each variable has one of the values that it may start with."""
-        found = self.some_truth()
-        self._values[found.data] = z3.And(initial_conditions(self._state))
-        return found
+        """The condition that every variable has one of its initial values."""
+        flag = self.some_truth()
+        self._values[flag.data] = z3.And(initial_conditions(self._state))
+        return flag
 
     def example(self, condition: Expr, budget: Budget) -> Sequence[Any] | None:
-        """The values of all cells and unknowns in a well-typed state that meets a condition; None if there is none.
+        """Return the cells and unknowns of a well-typed state that satisfies ``condition``, or None.
 
-        Raises ``NoAnswer``.
+        Raises ``Inconclusive`` if Z3 exhausts the budget.
         """
-        wanted = self.terms.and_(self._links_exist, condition)
-        if wanted is self.terms.false:
+        query = self.terms.and_(self._links_exist, condition)
+        if query is self.terms.false:
             return None
-        typing = {id(one): one for cell in sorted(cells_in([wanted])) if (one := self._typing.get(cell)) is not None}
+        typing = {id(inv): inv for cell in sorted(cells_in([query])) if (inv := self._typing.get(cell)) is not None}
         solver = z3.SolverFor("QF_BV")
-        solver.add(*typing.values(), self._translator.truth(wanted))
-        answer = budget.ask(solver)
-        if answer == z3.unknown:
+        solver.add(*typing.values(), self._translator.truth(query))
+        result = budget.ask(solver)
+        if result == z3.unknown:
             raise NoAnswer
-        return None if answer == z3.unsat else _Example(self._state.read(model := solver.model()), self._values, model)
+        return None if result == z3.unsat else _Example(self._state.read(model := solver.model()), self._values, model)
 
     @cached_property
     def _links_exist(self) -> Expr:
-        """That nothing is on its way where there is no link."""
+        """The condition that no message is in transit where there is no link."""
         terms, empty = self.terms, []
         for name, links in self.model.networks.items():
             cells, width = self.system.places[name][1], links.link.width
             for k, ends in enumerate(product(links.node, repeat=2)):
                 for cell in () if links.has(*ends) else cells[k * width : (k + 1) * width]:
-                    held = self.cells[cell]
-                    empty.append(terms.not_(terms.truth(terms.length(held) if held.kind is Kind.FIFO else held)))
+                    link = self.cells[cell]
+                    empty.append(terms.not_(terms.truth(terms.length(link) if link.kind is Kind.FIFO else link)))
         return terms.and_(*empty)
 
 
 class _Example(Sequence[Any]):
-    """The cells of a state, and after them further unknowns, which are read when they are asked for."""
+    """The cells of a state, followed by the auxiliary unknowns, which are read from Z3's model on demand."""
 
     def __init__(self, state: Sequence[Any], values: dict[int, Any], model: Any) -> None:
         self._state, self._values, self._model = state, values, model
@@ -209,9 +206,9 @@ class _Example(Sequence[Any]):
 
 
 def _for_any_state(model: Model, changing: set[str]) -> TransitionSystem:
-    """The transition system, in which some variables are no constants even if no run of this instance changes them."""
+    """Compile the model without folding the ``changing`` variables, even if this instance never changes them."""
     declared = dict(model.initial_values)
-    free = {name: InitialValues(InitialKind.ANYTHING, of) for name, of in model.variables.items() if name in changing}
+    free = {name: InitialValues(InitialKind.ANYTHING, typ) for name, typ in model.variables.items() if name in changing}
     model.initial_values.update(free)
     try:
         return compile_model(model, [])
@@ -220,8 +217,7 @@ def _for_any_state(model: Model, changing: set[str]) -> TransitionSystem:
 
 
 def _steps(model: Model) -> int:
-    """About how many instances the rules have."""
-    links = {name: one.node.size**2 for name, one in model.networks.items()}
+    links = {name: network.node.size**2 for name, network in model.networks.items()}
     return sum(
-        links.get(rule.network or "", 1) * prod(one.type.size for one in rule.parameters) for rule in model.rules
+        links.get(rule.network or "", 1) * prod(param.type.size for param in rule.parameters) for rule in model.rules
     )

@@ -1,4 +1,4 @@
-"""Why a validation does not succeed."""
+"""The ways in which translation validation fails."""
 
 from __future__ import annotations
 
@@ -6,7 +6,7 @@ from conclave.base.errors import Position
 
 
 class NotValidated(Exception):
-    """A proof must not be reported. The message says why, and ``position`` where."""
+    """The proof must not be reported. The message gives the reason, and ``position`` its place in the model."""
 
     def __init__(self, problem: str, position: Position | None = None) -> None:
         super().__init__(f"{problem} ({position.short_file}:{position.line})" if position else problem)
@@ -14,12 +14,12 @@ class NotValidated(Exception):
 
 
 class Wrong(NotValidated):
-    """Formulas say something else than the model."""
+    """The formulas disagree with the model."""
 
 
 class Unchecked(NotValidated):
-    """A part of the model was compared with its formulas in no instance."""
+    """Some part of the model was not compared with its formulas in any instance."""
 
 
 class NoAnswer(Exception):
-    """A question is too large or too hard for the solver."""
+    """A query is too large or too hard for the solver."""

@@ -1,4 +1,4 @@
-"""Formulas as plain Python objects: they are evaluated many times, and each call of Z3 is slow."""
+"""Formulas as graphs of plain Python objects, because they are evaluated often and calls into Z3 are slow."""
 
 from __future__ import annotations
 
@@ -17,15 +17,15 @@ from conclave.every_n.translation.vocabulary import Vocabulary
 
 
 class Form(Enum):
-    """What a node is, unless it is an operator of Z3. The comments say what its data are."""
+    """The form of a node that is not a Z3 operator. The comments describe its ``data``."""
 
     __hash__ = object.__hash__
 
-    NUMBER = auto()  # the number; of a member of an Enum, its place
-    NAME = auto()  # a constant or a bound variable: its ``Name``
+    NUMBER = auto()  # the integer, or the index of an Enum member
+    NAME = auto()  # a constant or a bound variable: its ``Symbol``
     LEAF = auto()  # a function of the state: its ``Leaf``
-    COPIES = auto()  # how many messages like one are on a link: the ``Leaf`` of the network
-    EXISTS = auto()  # the variables, as ``Name``s; so for the next four
+    COPIES = auto()  # the number of copies of a message: the ``Leaf`` of the network
+    EXISTS = auto()  # the bound variables as ``Symbol`` objects, as for the next four
     FOR_ALL = auto()
     MOST = auto()
     SUMMED = auto()  # arguments: the condition and the weight
@@ -36,7 +36,7 @@ class Form(Enum):
 
 @dataclass(frozen=True, eq=False)
 class Name:
-    """A constant or a variable. bounds: the first number of its type and the one after the last, if it has any."""
+    """A constant or variable. ``bounds`` is the half-open range of its type, if it has one."""
 
     text: str
     sort: Any
@@ -46,7 +46,7 @@ class Name:
 
 @dataclass(frozen=True, eq=False)
 class Node:
-    """A term. free: the names in it that it does not bind. is_exact: it has a witness for all that it leaves open."""
+    """A term with its ``free`` names. If ``is_exact``, each of its havoc values has a witness."""
 
     form: Form | int
     arguments: tuple[Node, ...]
@@ -56,18 +56,18 @@ class Node:
 
 
 class FormulaGraph:
-    """Reads terms of one vocabulary, each once."""
+    """Converts the terms of one vocabulary to nodes, with memoization."""
 
     def __init__(self, vocabulary: Vocabulary) -> None:
         self._vocabulary = vocabulary
         leaves = vocabulary.leaves
         self._functions = {name: (Form.LEAF, leaf) for name, leaf in leaves.items()}
-        self._functions |= {one.copies.name(): (Form.COPIES, one) for one in leaves.values() if one.is_network}
+        self._functions |= {leaf.copies.name(): (Form.COPIES, leaf) for leaf in leaves.values() if leaf.is_network}
         self._known: dict[tuple[int, tuple[Name, ...]], tuple[Term, Node]] = {}
         self._witnesses: dict[str, list[Node]] = {}
 
     def node(self, term: Term, bound: tuple[Name, ...] = ()) -> Node:
-        """bound: the variables of the quantifiers around the term, the outermost first."""
+        """Convert ``term``. ``bound`` has the variables of the enclosing quantifiers, outermost first."""
         key = term.get_id(), bound
         if key not in self._known:
             self._known[key] = term, self._read(term, bound)
@@ -84,14 +84,14 @@ class FormulaGraph:
         operator, name = declared.kind(), declared.name()
         if operator == z3.Z3_OP_DT_CONSTRUCTOR:
             return _made(Form.NUMBER, (), place_of(term))
-        arguments = [self.node(one, bound) for one in term.children()]
+        arguments = [self.node(child, bound) for child in term.children()]
         if operator != z3.Z3_OP_UNINTERPRETED:
             return _made(operator, arguments)
         if name in self._functions:
             return _made(self._functions[name][0], arguments, self._functions[name][1])
         if is_any(term):
             return self._open(name, term.sort(), arguments)
-        if arguments:  # a history, which no state holds
+        if arguments:  # a history variable, which is not part of the state
             return _made(Form.UNWITNESSED, arguments, (name, term.sort()), is_exact=False)
         return _named(self._name(name, term.sort()))
 
@@ -99,14 +99,14 @@ class FormulaGraph:
         kind = self._vocabulary.kinds.get(text)
         ranged = None if kind is None else kind.element or kind
         bounds = () if ranged is None or ranged.low is None else (ranged.low, ranged.high)
-        return Name(text + prime, sort, kind, tuple(self.node(one) for one in bounds))
+        return Name(text + prime, sort, kind, tuple(self.node(limit) for limit in bounds))
 
     def _quantifier(self, term: Term, bound: tuple[Name, ...]) -> Node:
-        told = told_of_most(term)
-        if told is not None:  # the majority is bound outside of the node, and not spoken of
+        predicate = told_of_most(term)
+        if predicate is not None:  # the majority's own variable is bound outside and unused
             node = Name(f"node {len(bound)}", z3.IntSort(), None, ())
-            return _binding(Form.MOST, [node], [self.node(told, (*bound, *term.num_vars() * [node], node))])
-        outer = [one.text for one in bound]
+            return _binding(Form.MOST, [node], [self.node(predicate, (*bound, *term.num_vars() * [node], node))])
+        outer = [name.text for name in bound]
         texts = [(term.var_name(k), term.var_sort(k)) for k in range(term.num_vars())]
         names = [self._name(text, sort, f" at {len(bound)}" * (text in outer)) for text, sort in texts]
         body = self.node(term.body(), (*bound, *names))
@@ -117,18 +117,18 @@ class FormulaGraph:
         if witness is None:
             return _made(Form.UNWITNESSED, arguments, (name, sort), is_exact=False)
         if name not in self._witnesses:
-            self._witnesses[name] = []  # a recurrence comes by here again
+            self._witnesses[name] = []  # a recurrence refers to itself
             self._witnesses[name].append(self._meaning(witness.meaning))
-        found = self._witnesses[name]
-        is_exact = all(one.is_exact for one in found)
-        return _made(Form.OPEN, arguments, ([str(one) for one in witness.parameters], found), is_exact)
+        slot = self._witnesses[name]
+        is_exact = all(node.is_exact for node in slot)
+        return _made(Form.OPEN, arguments, ([str(param) for param in witness.parameters], slot), is_exact)
 
     def _meaning(self, meaning: Meaning) -> Node:
         match meaning:
             case Exactly(value) | Recurrence(value):
                 return self.node(value)
             case Summed(variables, condition, weight):
-                names = [self.node(one).data for one in variables]
+                names = [self.node(variable).data for variable in variables]
                 return _binding(Form.SUMMED, names, [self.node(condition), self.node(weight)])
             case Chosen(variable, condition):
                 return _binding(Form.CHOSEN, [self.node(variable).data], [self.node(condition)])
@@ -139,10 +139,10 @@ def _named(name: Name) -> Node:
 
 
 def _made(form: Form | int, arguments: Sequence[Node], data: Any = None, is_exact: bool = True) -> Node:
-    free = dict.fromkeys(name for one in arguments for name in one.free)
-    return Node(form, tuple(arguments), data, tuple(free), is_exact and all(one.is_exact for one in arguments))
+    free = dict.fromkeys(name for arg in arguments for name in arg.free)
+    return Node(form, tuple(arguments), data, tuple(free), is_exact and all(arg.is_exact for arg in arguments))
 
 
 def _binding(form: Form, names: Sequence[Name], arguments: Sequence[Node]) -> Node:
-    whole, own = _made(form, arguments), {one.text for one in names}
-    return Node(form, whole.arguments, names, tuple(one for one in whole.free if one not in own), whole.is_exact)
+    whole, bound = _made(form, arguments), {name.text for name in names}
+    return Node(form, whole.arguments, names, tuple(name for name in whole.free if name not in bound), whole.is_exact)

@@ -1,4 +1,4 @@
-"""What a formula about every n says of a compiled instance: an expression over its cells, without quantifiers."""
+"""Grounding: expands a formula over every n to a quantifier-free expression over a compiled instance's cells."""
 
 from __future__ import annotations
 
@@ -16,7 +16,6 @@ from conclave.every_n.validation.findings import NoAnswer
 from conclave.every_n.validation.formula_graph import Form, Name, Node
 
 MOST_CASES = 400_000
-"""So many terms are made for one formula at most."""
 
 Bound = Mapping[str, Value]
 """The values of bound variables."""
@@ -40,18 +39,22 @@ _OPERATORS: dict[int, Callable[..., Expr]] = {
 
 
 class Grounding:
-    """Evaluates formulas in a state. A constant that ``constants`` does not have may be any value of its type."""
+    """Evaluates formulas in a state. Constants missing from ``constants`` are arbitrary values of their type."""
 
     def __init__(self, values: Values, state: State) -> None:
         self._values, self._state, self._terms = values, state, values.terms
         instance, terms = values.instance, values.terms
-        ends = {str(one.high): terms.int(instance.size.numbers) for one in instance.rules.vocabulary.endless}
-        self.constants: dict[str, Value] = {str(N): terms.int(instance.size.nodes), str(NOBODY): values.nobody, **ends}
+        limits = {str(kind.high): terms.int(instance.size.numbers) for kind in instance.rules.vocabulary.endless}
+        self.constants: dict[str, Value] = {
+            str(N): terms.int(instance.size.nodes),
+            str(NOBODY): values.nobody,
+            **limits,
+        }
         self._known: dict[tuple[object, ...], Value] = {}
         self._left = MOST_CASES
 
     def of(self, node: Node, bound: Bound | None = None) -> Value:
-        """The value of a term. Raises ``NoAnswer`` if it has too many cases."""
+        """Ground a term. Raises ``Inconclusive`` if it has too many cases."""
         self._left = MOST_CASES
         try:
             return self._value(node, bound or {})
@@ -62,11 +65,11 @@ class Grounding:
         if node.form is Form.NAME and node.free[0] in bound:
             return bound[node.free[0]]
         key = (node, *map(bound.get, node.free))
-        found = self._known.get(key)
-        if found is None:
+        value = self._known.get(key)
+        if value is None:
             self._spend()
-            found = self._known[key] = self._computed(node, bound)
-        return found
+            value = self._known[key] = self._computed(node, bound)
+        return value
 
     def _spend(self) -> None:
         self._left -= 1
@@ -78,26 +81,26 @@ class Grounding:
     def _computed(self, node: Node, bound: Bound) -> Value:
         terms, form = self._terms, node.form
         if form in (z3.Z3_OP_AND, z3.Z3_OP_OR):
-            return self._junction(form == z3.Z3_OP_AND, (self._value(one, bound) for one in node.arguments))
+            return self._junction(form == z3.Z3_OP_AND, (self._value(arg, bound) for arg in node.arguments))
         if form in (z3.Z3_OP_ITE, z3.Z3_OP_IMPLIES):
             condition, *rest = node.arguments
             truth = self._value(condition, bound)
-            one = None if truth is terms.false else self._value(rest[0], bound)
+            then = None if truth is terms.false else self._value(rest[0], bound)
             if truth is terms.true:
-                return one
-            other = self._value(rest[1], bound) if form == z3.Z3_OP_ITE else terms.true
-            return other if one is None else self._values.either(truth, one, other)
+                return then
+            otherwise = self._value(rest[1], bound) if form == z3.Z3_OP_ITE else terms.true
+            return otherwise if then is None else self._values.either(truth, then, otherwise)
         if form in (Form.EXISTS, Form.FOR_ALL, Form.MOST, Form.SUMMED, Form.CHOSEN):
-            return self._over_all(node, {name: one for name, one in bound.items() if name not in _texts(node.data)})
-        return self._applied(node, tuple(self._value(one, bound) for one in node.arguments))
+            return self._over_all(node, {name: value for name, value in bound.items() if name not in _texts(node.data)})
+        return self._applied(node, tuple(self._value(arg, bound) for arg in node.arguments))
 
     def _junction(self, is_and: bool, parts: Iterator[Expr]) -> Expr:
-        found, decisive = [], self._terms.bool(not is_and)
-        for one in parts:
-            if one is decisive:
-                return one
-            found.append(one)
-        return self._terms.and_(*found) if is_and else self._terms.or_(*found)
+        operands, decisive = [], self._terms.bool(not is_and)
+        for part in parts:
+            if part is decisive:
+                return part
+            operands.append(part)
+        return self._terms.and_(*operands) if is_and else self._terms.or_(*operands)
 
     def _applied(self, node: Node, arguments: Parts) -> Value:
         terms, values = self._terms, self._values
@@ -125,25 +128,23 @@ class Grounding:
             case z3.Z3_OP_SELECT:
                 return terms.or_(*map(terms.and_, self._hits(arguments[1]), arguments[0]))
             case z3.Z3_OP_STORE:
-                held, element, is_in = arguments
-                return tuple(terms.ite(hit, is_in, old) for hit, old in zip(self._hits(element), held, strict=True))
+                array, element, is_in = arguments
+                return tuple(terms.ite(hit, is_in, old) for hit, old in zip(self._hits(element), array, strict=True))
             case int(operator) if operator in _OPERATORS:
                 return _OPERATORS[operator](terms, *arguments)
         raise NoAnswer
 
     def _hits(self, element: Expr) -> list[Expr]:
-        return [self._terms.eq(self._terms.number(element), one) for one in self._values.elements]
+        return [self._terms.eq(self._terms.number(element), candidate) for candidate in self._values.elements]
 
     # Variables.
 
     def _numbers(self, name: Name, bound: Bound) -> range:
-        """The numbers of the type of a variable."""
         if not name.bounds:
             return range(self._values.least, self._values.most + 1)
         return range(self._value(name.bounds[0], bound).low, self._value(name.bounds[1], bound).high)
 
     def _some(self, name: Name) -> Value:
-        """Any value that a constant may have."""
         instance = self._values.instance
         if name.sort == z3.BoolSort():
             return instance.some_truth()
@@ -152,12 +153,12 @@ class Grounding:
         if name.sort != z3.IntSort():
             return instance.some_number(0, name.sort.num_constructors() - 1)
         numbers = self._numbers(name, {})
-        found = instance.some_number(numbers.start, numbers.stop - 1)
+        number = instance.some_number(numbers.start, numbers.stop - 1)
         may_be_none = name.kind is None or name.kind.optional is not None
-        return self._terms.ite(instance.some_truth(), self._values.nobody, found) if may_be_none else found
+        return self._terms.ite(instance.some_truth(), self._values.nobody, number) if may_be_none else number
 
     def _all(self, name: Name, bound: Bound) -> Sequence[Value]:
-        """All values of a variable. Of numbers, also None and one more on each side, which a formula has to exclude."""
+        """Return a variable's values. Integers also get None and both neighbors, which the formula must exclude."""
         terms = self._terms
         if name.sort == z3.BoolSort():
             return [terms.false, terms.true]
@@ -180,76 +181,77 @@ class Grounding:
             return terms.lt(terms.int(nodes // 2), reduce(terms.add, votes))
         cases = dict(self._cases(names, body, node.form is not Form.FOR_ALL, bound))
         if node.form in (Form.EXISTS, Form.FOR_ALL):
-            return self._junction(node.form is Form.FOR_ALL, (self._value(body, one) for one in cases.values()))
+            return self._junction(node.form is Form.FOR_ALL, (self._value(body, case) for case in cases.values()))
         if node.form is Form.CHOSEN:
-            found = self._all(names[0], bound)[0]
-            for (value,), one in reversed(cases.items()):
-                found = self._values.either(self._value(body, one), value, found)
-            return found
-        total, before = terms.int(0), list[Parts]()
-        for values, one in cases.items():
-            counts = self._value(body, one)
+            chosen = self._all(names[0], bound)[0]
+            for (value,), case in reversed(cases.items()):
+                chosen = self._values.either(self._value(body, case), value, chosen)
+            return chosen
+        total, counted = terms.int(0), list[Parts]()
+        for values, case in cases.items():
+            counts = self._value(body, case)
             if counts is not terms.false:
-                counts = terms.and_(counts, *(terms.not_(self._values.same(values, other)) for other in before))
-                total = terms.add(total, terms.ite(counts, self._value(node.arguments[1], one), terms.int(0)))
-                before.append(values)
+                counts = terms.and_(counts, *(terms.not_(self._values.same(values, earlier)) for earlier in counted))
+                total = terms.add(total, terms.ite(counts, self._value(node.arguments[1], case), terms.int(0)))
+                counted.append(values)
         return total
 
     def _cases(self, names: Sequence[Name], body: Node, is_true: bool, bound: Bound) -> Iterator[tuple[Parts, Bound]]:
-        """Values of variables, among which are all for which a formula is true, or false."""
-        for case in self._support(body, is_true, {one for one in _texts(names) if one not in bound}, bound):
+        """Yield assignments of ``names`` that include all for which ``body`` has the value ``is_true``."""
+        for case in self._support(body, is_true, {var for var in _texts(names) if var not in bound}, bound):
             self._spend()
-            name = next((one for one in names if one.text not in case), None)
+            name = next((var for var in names if var.text not in case), None)
             if name is None:
-                yield tuple(case[one.text] for one in names), case
+                yield tuple(case[var.text] for var in names), case
                 continue
             for value in self._all(name, case):
                 yield from self._cases(names, body, is_true, {**case, name.text: value})
 
     def _support(self, node: Node, is_true: bool, sought: set[str], bound: Bound) -> list[Bound]:
-        """Values of some of the sought variables, without which a formula cannot be true, or false.
+        """Return partial assignments of ``sought`` that cover all ways for ``node`` to have the value ``is_true``.
 
-        A link holds far fewer messages than there might be. A number counts as true if it is positive.
+        This prunes the expansion, as a link holds far fewer messages than its type has. A positive number counts as
+        true.
         """
         form, parts = node.form, node.arguments
-        if not any(one in sought and one not in bound for one in node.free):
+        if not any(text in sought and text not in bound for text in node.free):
             value = self._value(node, bound)
             return [] if (value.high <= 0 if is_true else value.low > 0) else [bound]
         if form == z3.Z3_OP_NOT:
             return self._support(parts[0], not is_true, sought, bound)
         if form == (z3.Z3_OP_AND if is_true else z3.Z3_OP_OR) or (form == z3.Z3_OP_IMPLIES and not is_true):
-            found = [bound]
+            cases = [bound]
             for k, part in enumerate(parts):
                 wanted = is_true or (form == z3.Z3_OP_IMPLIES and k == 0)
-                found = [more for case in found for more in self._support(part, wanted, sought, case)]
-            return found
+                cases = [extended for case in cases for extended in self._support(part, wanted, sought, case)]
+            return cases
         if not is_true:
             return [bound]
         if form == z3.Z3_OP_ITE:
             taken = self._support(parts[0], True, sought, bound)
-            found = [more for case in taken for more in self._support(parts[1], True, sought, case)]
-            found += self._support(parts[2], True, sought, bound)
-            return [bound] if any(case is bound for case in found) else found
+            cases = [extended for case in taken for extended in self._support(parts[1], True, sought, case)]
+            cases += self._support(parts[2], True, sought, bound)
+            return [bound] if any(case is bound for case in cases) else cases
         if form == z3.Z3_OP_GT and parts[1].form is Form.NUMBER and parts[1].data >= 0:
             return self._support(parts[0], True, sought, bound)
         if form == z3.Z3_OP_EQ:
-            for name, other in (parts, parts[::-1]):
-                if name.form is Form.NAME and not any(one in sought and one not in bound for one in other.free):
-                    return [{**bound, name.data.text: self._value(other, bound)}]
+            for name, value_node in (parts, parts[::-1]):
+                if name.form is Form.NAME and not any(text in sought and text not in bound for text in value_node.free):
+                    return [{**bound, name.data.text: self._value(value_node, bound)}]
         if form in (Form.LEAF, Form.COPIES) and node.data.is_network:
             return self._messages(node, sought, bound)
         return [bound]
 
     def _messages(self, node: Node, sought: set[str], bound: Bound) -> list[Bound]:
-        """The same for a message on a link."""
+        """Return the support of a message lookup: one assignment per message that may be on the link."""
         ends, message = node.arguments[:2], node.arguments[2:]
-        names = {k: one.data.text for k, one in enumerate(message) if one.form is Form.NAME}
+        names = {k: arg.data.text for k, arg in enumerate(message) if arg.form is Form.NAME}
         names = {k: name for k, name in names.items() if name in sought and name not in bound}
-        if not names or any(name in sought and name not in bound for one in ends for name in one.free):
+        if not names or any(name in sought and name not in bound for arg in ends for name in arg.free):
             return [bound]
-        held = self._state.members(node.data, tuple(self._value(one, bound) for one in ends))
-        return [{**bound, **{name: parts[k] for k, name in names.items()}} for _, parts in held]
+        members = self._state.members(node.data, tuple(self._value(arg, bound) for arg in ends))
+        return [{**bound, **{name: parts[k] for k, name in names.items()}} for _, parts in members]
 
 
 def _texts(names: Sequence[Name]) -> list[str]:
-    return [one.text for one in names]
+    return [name.text for name in names]

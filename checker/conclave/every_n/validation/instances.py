@@ -1,4 +1,4 @@
-"""States of a model with a known number of nodes as tables, and formulas about every n as functions over them."""
+"""Concrete instances: states as tables, on which the compiled formulas are evaluated."""
 
 from __future__ import annotations
 
@@ -24,24 +24,22 @@ from conclave.language.model import Model, State
 from conclave.language.steps import Argument
 
 END = 6
-"""So many endless numbers are there."""
+"""Number of values that an unbounded counter has."""
 
 TRIES = 4000
-"""So often what is unknown in a formula is guessed anew."""
 
 MOST_OPEN = 300
-"""So many things may be unknown at once."""
 
 Key = tuple[int, ...]
 Table = Any
-"""The keys for which a function is true, or a value for each key."""
+"""The set of keys at which a function is true, or a value for each key."""
 
 Memory = tuple[frozenset[Key], ...]
-"""For each history what is part of it."""
+"""The contents of each history variable."""
 
 
 class Held(dict[Key, int]):
-    """A value for each key. What a function is for other keys nobody asks: some value of its type."""
+    """A value for each key. Other keys do not matter, and yield some value of the type."""
 
     some: int = 0
 
@@ -50,23 +48,21 @@ class Held(dict[Key, int]):
 
 
 class Copies(Held):
-    """How many messages are on their way, for each that is."""
+    """The number of copies of each message in transit."""
 
     def __missing__(self, key: Key) -> int:
         return 0
 
 
 class Subsets(Collection[frozenset[Any]]):
-    """All sets of some values, one after the other."""
-
     def __init__(self, values: Collection[Any]) -> None:
         self._values = values
 
     def __len__(self) -> int:
         return 1 << len(self._values)
 
-    def __contains__(self, one: object) -> bool:
-        return isinstance(one, frozenset) and one <= {*self._values}
+    def __contains__(self, item: object) -> bool:
+        return isinstance(item, frozenset) and item <= {*self._values}
 
     def __iter__(self) -> Iterator[frozenset[Any]]:
         for size in range(len(self._values) + 1):
@@ -74,110 +70,109 @@ class Subsets(Collection[frozenset[Any]]):
 
 
 class Undecided(Exception):
-    """There are too many cases."""
+    """The search for havoc values has reached a limit."""
 
 
 class _Open(Exception):
-    """A formula asks for something unknown that has no value yet."""
+    """A formula has read a havoc value that is not assigned yet."""
 
-    def __init__(self, key: tuple[str, Key], place: int) -> None:
-        self.key, self.place = key, place
+    def __init__(self, key: tuple[str, Key], range_index: int) -> None:
+        self.key, self.place = key, range_index
 
 
 class Instance:
-    """A model with its number of nodes known, which keeps endless numbers themselves: those below ``end``."""
+    """A model with a fixed number of nodes, whose unbounded counters are not normalized and stay below ``end``."""
 
     def __init__(self, model: Model, rules: Rules, coder: Coder, end: int = END) -> None:
         self.model, self.rules, self.coder, self.end = model, rules, coder, end
         self.nodes = int(model.parameters["n"])
-        self.constants: dict[str, Any] = {"n": self.nodes, **{str(one.high): end for one in rules.vocabulary.endless}}
-        parameters = (one.type for rule in model.rules for one in rule.parameters)
-        numbers = [one for of in (*model.variables.values(), *parameters) for one in _bounds(of)]
+        self.constants: dict[str, Any] = {"n": self.nodes, **{str(kind.high): end for kind in rules.vocabulary.endless}}
+        parameters = (param.type for rule in model.rules for param in rule.parameters)
+        numbers = [bound for typ in (*model.variables.values(), *parameters) for bound in _bounds(typ)]
         self._numbers = range(min([0, *numbers]) - 1, max([self.nodes, end, *numbers]) + 2)
         self._values: list[Collection[Any]] = []
         self._tables: dict[tuple[str, Any], Mapping[str, Table]] = {}
 
     def tables(self, state: State, memory: Memory = ()) -> list[Table]:
-        """What each function of the rules is in a state."""
-        found: dict[str, Table] = {}
+        """Return the table of each function of the rules in a state."""
+        tables: dict[str, Table] = {}
         for name, value in zip(self.model.variables, state, strict=True):
-            found |= self._of_variable(name, value)
-        remembered = {one.leaf.name: held for one, held in zip(self.rules.histories, memory, strict=True)}
-        return [found[name] if name in found else remembered[name] for name in self.rules.leaves]
+            tables |= self._of_variable(name, value)
+        ghosts = {history.leaf.name: keys for history, keys in zip(self.rules.histories, memory, strict=True)}
+        return [tables[name] if name in tables else ghosts[name] for name in self.rules.leaves]
 
     def table(self, leaf: Leaf, state: State) -> Table:
-        """What one function is, also one that never changes."""
-        place = list(self.model.variables).index(leaf.variable)
-        return self._of_variable(leaf.variable, state[place])[leaf.name]
+        """Return the table of one function, which may be constant."""
+        index = list(self.model.variables).index(leaf.variable)
+        return self._of_variable(leaf.variable, state[index])[leaf.name]
 
     def held(self, leaf: Leaf, state: State) -> Iterator[Any]:
-        """All values of one function, which may never change; of sets and links, what is in."""
+        """Yield all values of a function, which may be constant. For sets and links, one per element."""
         variable = self.rules.vocabulary.variables[leaf.variable]
         assert isinstance(variable, Variable)
         if variable.leaves[0].is_length:
             table = self.table(leaf, state)
             yield from table.values() if isinstance(table, Held) else map(bool, table)
             return
-        place = variable.leaves.index(leaf)
+        index = variable.leaves.index(leaf)
         value = state[list(self.model.variables).index(leaf.variable)]
-        yield from (values[place] for _, values in entries_of(self.model.variables[leaf.variable], value))
+        yield from (values[index] for _, values in entries_of(self.model.variables[leaf.variable], value))
 
     def remembered(self, state: State, memory: Memory | None = None) -> Memory:
-        """What has been held up to a state; None: it is the first one."""
-        found = []
+        """Update the history variables for ``state``. ``memory`` is None for an initial state."""
+        contents = []
         for k, history in enumerate(self.rules.histories):
             before: frozenset[Key] = frozenset() if memory is None else memory[k]
-            found.append(before | frozenset(self._held_now(history, state)))
-        return tuple(found)
+            contents.append(before | frozenset(self._held_now(history, state)))
+        return tuple(contents)
 
     def _held_now(self, history: History, state: State) -> Iterator[Key]:
         tables = [self.table(leaf, state) for leaf in history.of]
-        where = [self.table(leaf, state) for leaf in history.where]
-        of = self.model.variables[history.of[0].variable]
-        for key in (numbers_of(of.domain, one) for one in of.keys):  # type: ignore[attr-defined]
-            values = tuple(key in one if isinstance(one, frozenset) else one[key] for one in tables)
-            if NONE not in values and all(key in one for one in where):
+        flags = [self.table(leaf, state) for leaf in history.where]
+        typ = self.model.variables[history.of[0].variable]
+        for key in (numbers_of(typ.domain, node) for node in typ.keys):  # type: ignore[attr-defined]
+            values = tuple(key in table if isinstance(table, frozenset) else table[key] for table in tables)
+            if NONE not in values and all(key in table for table in flags):
                 yield (*key, *values)
 
     def _of_variable(self, name: str, value: Any) -> Mapping[str, Table]:
-        """The functions that a variable consists of."""
         if (name, value) not in self._tables:
             variable = self.rules.vocabulary.variables.get(name)
-            found: dict[str, Table] = {}
+            tables: dict[str, Table] = {}
             if isinstance(variable, Variable) and variable.leaves[0].is_length:
-                found = _of_queues(variable, list(queues_in(self.model.variables[name], value)))
+                tables = _of_queues(variable, list(queues_in(self.model.variables[name], value)))
             elif variable is not None and not isinstance(variable, ModelMistake):
                 entries = [*entries_of(self.model.variables[name], value)]
-                for place, leaf in enumerate(variable.leaves):
+                for index, leaf in enumerate(variable.leaves):
                     if leaf.value.sort == z3.BoolSort():
-                        found[leaf.name] = frozenset(keys for keys, values in entries if values[place])
+                        tables[leaf.name] = frozenset(keys for keys, values in entries if values[index])
                     elif leaf.value is COPIES:
-                        found[leaf.name] = Copies(Counter(keys for keys, _ in entries))
+                        tables[leaf.name] = Copies(Counter(keys for keys, _ in entries))
                     else:
-                        found[leaf.name] = Held({keys: values[place] for keys, values in entries})
-            self._tables[name, value] = found
+                        tables[leaf.name] = Held({keys: values[index] for keys, values in entries})
+            self._tables[name, value] = tables
         return self._tables[name, value]
 
     def key(self, leaf: Leaf, random: Random) -> Key | None:
-        """Some key of a function; None for one that remembers, and for queues."""
+        """Return a random key of a function, or None for history variables and queues."""
         variable = self.rules.vocabulary.variables.get(leaf.variable)
         is_queue = isinstance(variable, Variable) and variable.leaves[0].is_length
-        of = None if is_queue else self.model.variables.get(leaf.variable)
-        return None if of is None else tuple(_key(of, random))
+        typ = None if is_queue else self.model.variables.get(leaf.variable)
+        return None if typ is None else tuple(_key(typ, random))
 
     def arguments(self, step: Step, given: Sequence[Argument]) -> dict[str, Any]:
-        """The values of the constants that stand for the parameters of a step."""
-        found: dict[str, Any] = {}
-        for one, argument in zip(step.arguments, given, strict=False):
-            parts = one.parts if isinstance(one, Fields) else (one,) if is_term(one) else ()
+        """Bind the constants for a step's parameters to concrete arguments."""
+        bindings: dict[str, Any] = {}
+        for symbolic, argument in zip(step.arguments, given, strict=False):
+            parts = symbolic.parts if isinstance(symbolic, Fields) else (symbolic,) if is_term(symbolic) else ()
             if parts:
-                found |= zip(map(str, parts), numbers_of(argument.type, argument.value), strict=True)
-        return found
+                bindings |= zip(map(str, parts), numbers_of(argument.type, argument.value), strict=True)
+        return bindings
 
-    # What formulas say.
+    # Evaluation of formulas.
 
     def values(self) -> Sequence[Collection[Any]]:
-        """For each range of the coder the values that a variable may have, and one more on both sides."""
+        """Return the values for each of the compiler's ranges, with one extra value on both sides."""
         for sort, kind in self.coder.ranges[len(self._values) :]:
             self._values.append(self._values_of(sort, kind))
         return self._values
@@ -190,20 +185,19 @@ class Instance:
         if sort != z3.IntSort():
             return range(sort.num_constructors())
         low, high = (None, None) if kind is None else (self._number(kind.low), self._number(kind.high))
-        few = self._numbers if low is None or high is None else range(low - 1, high + 1)
-        return (NONE, *few)
+        numbers = self._numbers if low is None or high is None else range(low - 1, high + 1)
+        return (NONE, *numbers)
 
     def _number(self, bound: Term) -> int | None:
-        """A bound of a type; None where it depends on more than the instance."""
-        known = [
+        """Evaluate a bound of a type, or return None if the instance does not determine it."""
+        sizes = [
             (N, z3.IntVal(self.nodes)),
-            *((one.high, z3.IntVal(self.end)) for one in self.rules.vocabulary.endless),
+            *((kind.high, z3.IntVal(self.end)) for kind in self.rules.vocabulary.endless),
         ]
-        found = z3.simplify(z3.substitute(bound, *known))
-        return int(found.as_long()) if z3.is_int_value(found) else None
+        value = z3.simplify(z3.substitute(bound, *sizes))
+        return int(value.as_long()) if z3.is_int_value(value) else None
 
     def some(self, variable: Term, random: Random) -> Any:
-        """Some value that the type of a variable has."""
         kind = self.rules.vocabulary.kinds[str(variable)]
         values: Collection[Any] = self._values_of(kind.sort, kind)
         if kind.low is not None:
@@ -211,14 +205,14 @@ class Instance:
         return next(islice(values, random.randrange(len(values)), None))
 
     def can_be(self, conditions: Sequence[Callable[[Any], bool]]) -> bool:
-        """Whether conditions are true for some values of what they leave open. Raises ``Undecided``."""
+        """Search for havoc values that satisfy all ``conditions``, by backtracking. Raises ``TooManyCases``."""
         values = self.values()
         chosen: dict[tuple[str, Key], Any] = {}
         tries = 0
 
-        def unknown(name: str, place: int, key: Key) -> Any:
+        def oracle(name: str, range_index: int, key: Key) -> Any:
             if (name, key) not in chosen:
-                raise _Open((name, key), place)
+                raise _Open((name, key), range_index)
             return chosen[name, key]
 
         def holds(first: int) -> bool:
@@ -228,13 +222,13 @@ class Instance:
                 if tries > TRIES or len(chosen) > MOST_OPEN:
                     raise Undecided
                 try:
-                    if not conditions[k](unknown):
+                    if not conditions[k](oracle):
                         return False
-                except _Open as problem:
-                    key, place = problem.key, problem.place
+                except _Open as missing:
+                    key, range_index = missing.key, missing.place
                 else:
                     continue
-                for value in values[place]:
+                for value in values[range_index]:
                     chosen[key] = value
                     if holds(k):
                         return True
@@ -245,50 +239,47 @@ class Instance:
         return holds(0)
 
     def is_true(self, function: Function, tables: Sequence[Table]) -> bool:
-        """Whether what a function tells is true of a state, whatever is left open. Raises ``Undecided``."""
+        """Return whether a formula holds in a state for all havoc values. Raises ``TooManyCases``."""
         values = self.values()
-        return not self.can_be([lambda unknown: not all(function(tables, self.constants, values, unknown))])
+        return not self.can_be([lambda oracle: not all(function(tables, self.constants, values, oracle))])
 
 
 def _of_queues(variable: Variable, queues: Sequence[tuple[Key, Any, Any]]) -> dict[str, Table]:
-    """The functions that say how long queues are, and what is at their places."""
     length, *parts = variable.leaves
-    found: dict[str, Table] = {length.name: Held({keys: len(held) for keys, _, held in queues})}
+    tables: dict[str, Table] = {length.name: Held({keys: len(items) for keys, _, items in queues})}
     for k, leaf in enumerate(parts):
-        entries = {(*keys, p): numbers_of(of.of, one)[k] for keys, of, held in queues for p, one in enumerate(held)}
+        entries = {(*keys, p): numbers_of(q.of, x)[k] for keys, q, xs in queues for p, x in enumerate(xs)}
         if leaf.value.sort == z3.BoolSort():
-            found[leaf.name] = frozenset(key for key, one in entries.items() if one)
+            tables[leaf.name] = frozenset(key for key, item in entries.items() if item)
         else:
-            found[leaf.name] = Held(entries)
-            found[leaf.name].some = next(numbers_of(of.of, of.of.first)[k] for _, of, _ in queues)
-    return found
+            tables[leaf.name] = Held(entries)
+            tables[leaf.name].some = next(numbers_of(fifo.of, fifo.of.first)[k] for _, fifo, _ in queues)
+    return tables
 
 
-def _key(of: Any, random: Random) -> Iterator[int]:
-    """Some key of a variable."""
-    if isinstance(of, SaidType | types.SetType | types.FifoType | types.BagType):
-        inner = of.domain if isinstance(of, SaidType) else of.of
+def _key(typ: Any, random: Random) -> Iterator[int]:
+    if isinstance(typ, SaidType | types.SetType | types.FifoType | types.BagType):
+        inner = typ.domain if isinstance(typ, SaidType) else typ.of
         yield from numbers_of(inner, _some(inner, random))
-    elif isinstance(of, types.MapType):
-        yield from numbers_of(of.domain, random.choice(of.keys))
-        yield from _key(of.of, random)
+    elif isinstance(typ, types.MapType):
+        yield from numbers_of(typ.domain, random.choice(typ.keys))
+        yield from _key(typ.of, random)
 
 
-def _some(of: Any, random: Random) -> Any:
-    """Some value that an element or a message may have."""
-    if isinstance(of, types.RecordType):
-        return tuple(_some(part, random) for part in of.types)
-    if isinstance(of, types.OptionalType):
-        return _some(of.of, random) if random.random() < 0.8 else None
-    if isinstance(of, types.CounterType):
+def _some(typ: Any, random: Random) -> Any:
+    if isinstance(typ, types.RecordType):
+        return tuple(_some(part, random) for part in typ.types)
+    if isinstance(typ, types.OptionalType):
+        return _some(typ.of, random) if random.random() < 0.8 else None
+    if isinstance(typ, types.CounterType):
         return random.randrange(END)
-    return of.at(random.randrange(of.size)) if of.is_numbered else of.first
+    return typ.at(random.randrange(typ.size)) if typ.is_numbered else typ.first
 
 
-def _bounds(of: Any) -> Iterator[int]:
-    """The least and the largest numbers of a type."""
-    if isinstance(of, types.IntType):
-        yield from (of.least, of.most)
-    for inner in (getattr(of, "of", None), getattr(of, "domain", None), *getattr(of, "types", ())):
+def _bounds(typ: Any) -> Iterator[int]:
+    """Yield the bounds of all integer types within a type."""
+    if isinstance(typ, types.IntType):
+        yield from (typ.least, typ.most)
+    for inner in (getattr(typ, "of", None), getattr(typ, "domain", None), *getattr(typ, "types", ())):
         if isinstance(inner, types.Type):
             yield from _bounds(inner)

@@ -1,4 +1,4 @@
-"""States of an instance on which formulas are tried: some that runs come to, and others of the same types."""
+"""Test states for the formulas: reachable states of an instance, and well-typed mutations of them."""
 
 from __future__ import annotations
 
@@ -17,76 +17,75 @@ from conclave.language.model import State
 from conclave.runs.interpreter import Interpreter
 
 BRANCHES = 6
-"""So many successors of a state are kept."""
 
 FIRST = 200
-"""The initial states are drawn from so many."""
+"""Number of initial states from which the starting states are chosen."""
 
 
 @dataclass(frozen=True)
 class Point:
-    """A state, and what was held up to it. is_reached: by a run; others only have values of the same types."""
+    """A state with its history variables. Unless ``is_reached``, it is merely well typed."""
 
     state: State
     memory: Memory
     is_reached: bool
 
 
-def points_of(instance: Instance, most: int) -> list[Point]:
-    """At most so many states that runs of an instance reach, and half as many others."""
+def points_of(instance: Instance, limit: int) -> list[Point]:
+    """Return at most ``limit`` reachable states, and half as many mutated ones."""
     random, interpreter = Random(instance.nodes), Interpreter(instance.model)
     initial = list(islice(instance.model.initial_states(), FIRST))
-    starts = random.sample(initial, min(len(initial), 1 + most // 5))
-    found = dict.fromkeys((state, instance.remembered(state)) for state in starts)
-    waiting, taken = list(found), Counter[str]()
-    while waiting and len(found) < most:
+    starts = random.sample(initial, min(len(initial), 1 + limit // 5))
+    seen = dict.fromkeys((state, instance.remembered(state)) for state in starts)
+    frontier, taken = list(seen), Counter[str]()
+    while frontier and len(seen) < limit:
         keep_going()
-        state, memory = waiting.pop(random.randrange(len(waiting)))
-        after = [(one.step.rule, one.state) for one in interpreter.outcomes(state) if one.state is not None]
-        random.shuffle(after)
-        after.sort(key=lambda one: taken[one[0]])  # what few steps have led to counts as much as what many have
-        for rule, one in after[:BRANCHES]:
+        state, memory = frontier.pop(random.randrange(len(frontier)))
+        moves = [
+            (outcome.step.rule, outcome.state) for outcome in interpreter.outcomes(state) if outcome.state is not None
+        ]
+        random.shuffle(moves)
+        moves.sort(key=lambda e: taken[e[0]])  # prefer rules that were rarely taken
+        for rule, target in moves[:BRANCHES]:
             taken[rule] += 1
-            told = one, instance.remembered(one, memory)
-            if told not in found and is_covered(instance, one):
-                found[told] = None
-                waiting.append(told)
-    reached = [Point(state, memory, is_reached=True) for state, memory in found]
-    others = [_disturbed(instance, one, random) for one in random.choices(reached, k=most // 2)]
-    return [*reached, *others]
+            pair = target, instance.remembered(target, memory)
+            if pair not in seen and is_covered(instance, target):
+                seen[pair] = None
+                frontier.append(pair)
+    reached = [Point(state, memory, is_reached=True) for state, memory in seen]
+    mutants = [_disturbed(instance, point, random) for point in random.choices(reached, k=limit // 2)]
+    return [*reached, *mutants]
 
 
 def is_covered(instance: Instance, state: State) -> bool:
-    """Whether endless numbers are so low that formulas know them in an instance."""
+    """Return whether all unbounded counters are within the range that the instance gives the formulas."""
     values = zip(instance.model.variables.values(), state, strict=True)
-    return all(number < instance.end for of, value in values for _, number in numbers_in(of, value))
+    return all(number < instance.end for typ, value in values for _, number in numbers_in(typ, value))
 
 
 def _disturbed(instance: Instance, point: Point, random: Random) -> Point:
-    """A state in which some variables that may change have any values."""
     rules, state = instance.rules, list(point.state)
     names = {leaf.variable for leaf in rules.names}
-    for k, (name, of) in enumerate(instance.model.variables.items()):
+    for k, (name, typ) in enumerate(instance.model.variables.items()):
         variable = rules.vocabulary.variables.get(name)
         if variable is None or isinstance(variable, ModelMistake) or name in names:
             continue
         if all(leaf.name in rules.leaves for leaf in variable.leaves) and random.random() < 0.7:
-            state[k] = _changed(of, state[k], random)
+            state[k] = _changed(typ, state[k], random)
     return Point(tuple(state), instance.remembered(tuple(state), point.memory), is_reached=False)
 
 
-def _changed(of: Any, value: Any, random: Random) -> Any:
-    """Another value of a type; of a map, for some keys."""
-    if isinstance(of, types.MapType) and type(of) is types.MapType:
-        return tuple(_changed(of.of, one, random) if random.random() < 0.5 else one for one in value)
-    if isinstance(of, types.RecordType):
-        return tuple(_changed(part, one, random) for part, one in zip(of.types, value, strict=True))
-    if isinstance(of, types.OptionalType):
-        return None if random.random() < 0.3 else _changed(of.of, of.of.first if value is None else value, random)
-    if isinstance(of, types.CounterType):
+def _changed(typ: Any, value: Any, random: Random) -> Any:
+    if isinstance(typ, types.MapType) and type(typ) is types.MapType:
+        return tuple(_changed(typ.of, item, random) if random.random() < 0.5 else item for item in value)
+    if isinstance(typ, types.RecordType):
+        return tuple(_changed(part, item, random) for part, item in zip(typ.types, value, strict=True))
+    if isinstance(typ, types.OptionalType):
+        return None if random.random() < 0.3 else _changed(typ.of, typ.of.first if value is None else value, random)
+    if isinstance(typ, types.CounterType):
         return random.randrange(END - 2)
-    if isinstance(of, types.ScalarType):
-        return of.at(random.randrange(of.size))
-    if isinstance(of, types.SetType):
-        return frozenset(one for one in of.of.values() if random.random() < 0.5)
-    return value if random.random() < 0.5 else of.first
+    if isinstance(typ, types.ScalarType):
+        return typ.at(random.randrange(typ.size))
+    if isinstance(typ, types.SetType):
+        return frozenset(item for item in typ.of.values() if random.random() < 0.5)
+    return value if random.random() < 0.5 else typ.first

@@ -1,7 +1,7 @@
-"""No proof is reported until the formulas that it is about have been compared with the model.
+"""Runs translation validation. No proof is reported until its formulas have been compared with the model.
 
-Z3 compares them with the compiled model, for some numbers of nodes and all well-typed states. The model's own Python
-takes steps from sampled states: of the smallest instances, and wherever Z3 has no answer.
+Z3 compares them with the compiled model for some numbers of nodes, in all well-typed states. The interpreter tests them
+on sampled states of the smallest instances, and of any instance for which Z3 is inconclusive.
 """
 
 from __future__ import annotations
@@ -25,17 +25,16 @@ from conclave.language.model import Model
 from conclave.runs.real_numbers import that_counts_on
 
 TRIES = (0, 6, 9)
-"""Further instances are tried for a branch: with so many nodes at least, since Z3 may ask for too few."""
+"""Minimum number of nodes for each attempt to enter a branch, since Z3 may suggest too few."""
 
 WITHIN_LIMITS = 20
-"""With more nodes, the compiler may refuse a model for its size alone."""
+"""With more nodes than this, the compiler may refuse a model because of its size alone."""
 
 Checks = list[tuple[str, Callable[[], None]]]
-"""Comparisons, each with what it is about."""
 
 
 class Validator:
-    """Validates the proofs about one model; its rules are compared once for all of them."""
+    """Validates the proofs about one model. Its rules are compared once for all proofs."""
 
     def __init__(self, model: Model, rules: Rules) -> None:
         self._model, self._rules = model, rules
@@ -44,39 +43,39 @@ class Validator:
         self._instances: dict[Size, Refinement | None] = {}
         self._unanswered: dict[Size, list[str]] = {}
         self._of_rules = [branch for step in rules.steps for branch in step.branches]
-        self._of_rules += [replace(one, is_code=False) for step in rules.impossible for one in step.branches]
+        self._of_rules += [replace(branch, is_code=False) for step in rules.impossible for branch in step.branches]
         self._entered: set[object] = set()
         self._looked_at: set[Branch] = set()
 
     @cached_property
     def sampled(self) -> SampledValidation:
-        """The comparison with the model's own Python; the rules have passed it."""
-        found = SampledValidation(self._model, self._rules)
-        found.check_rules()
-        return found
+        """The sampling-based validation, which the rules have already passed."""
+        validation = SampledValidation(self._model, self._rules)
+        validation.check_rules()
+        return validation
 
-    def check(self, claims: Sequence[Claim], lemmas: Sequence[Lemma], ends: Ends | None = None) -> str:
-        """Which checks were made, in words. Raises ``NotValidated``, and ``ModelMistake`` as the compiler does."""
-        branches = [*self._of_rules, *(branch for one in claims for branch in one.branches)]
+    def check(self, predicates: Sequence[Claim], lemmas: Sequence[Lemma], ends: Ends | None = None) -> str:
+        """Validate a proof and describe the checks. Raises ``NotValidated``, or the compiler's ``ModelMistake``."""
+        branches = [*self._of_rules, *(branch for predicate in predicates for branch in predicate.branches)]
         checked: dict[Size, list[str]] = {}
         tried: set[Size] = set()
 
         def validate(size: Size) -> None:
-            if size not in tried and (found := self._instance(size)) is not None:
-                left = [one for one in branches if one.is_code and one.site not in self._entered]
-                checked[size] = self._check(found, claims, ends, left)
+            if size not in tried and (checker := self._instance(size)) is not None:
+                uncovered = [branch for branch in branches if branch.is_code and branch.site not in self._entered]
+                checked[size] = self._check(checker, predicates, ends, uncovered)
             tried.add(size)
 
         for size in sorted({*first_sizes(self._model, self._rules.vocabulary.least), *self._instances}):
             validate(size)
         if not checked:
             raise Unchecked("even the smallest instances are too large to compare the formulas with")
-        for branch in (one for one in branches if not one.is_code):
+        for branch in (branch for branch in branches if not branch.is_code):
             if branch not in self._looked_at and (wanted := self._branch_sizes.needed(branch, checked)) is not None:
                 validate(wanted)
         self._looked_at.update(branches)
-        assumed = [one.everywhere for one in lemmas]
-        for branch in (one for one in branches if one.is_code):
+        assumed = [lemma.everywhere for lemma in lemmas]
+        for branch in (branch for branch in branches if branch.is_code):
             first = self._branch_sizes.needed(branch, checked) if branch.site not in self._entered else None
             for tries in count():
                 if branch.site in self._entered or self._branch_sizes.is_dead(branch, checked, assumed):
@@ -89,21 +88,21 @@ class Validator:
         return _in_words(checked)
 
     def _instance(self, size: Size) -> Refinement | None:
-        """An instance whose rules are compared with the formulas; None if there is none, or it is too large."""
+        """Return the checker for ``size`` with its rules checked, or None if the size is invalid or too large."""
         if size not in self._instances:
-            found = self._compiled(size)
-            if found is not None:
-                hard = {name for one, names in self._unanswered.items() if one < size for name in names}
-                rules = {f"step {one.name}": one for one in found.instance.model.rules}
-                checks = [(name, partial(found.check_rule, one, name in hard)) for name, one in rules.items()]
-                self._unanswered[size] = _without_answer([("the initial states", found.check_beginning), *checks])
-            self._instances[size] = found
+            checker = self._compiled(size)
+            if checker is not None:
+                hard = {name for other_size, names in self._unanswered.items() if other_size < size for name in names}
+                rules = {f"step {rule.name}": rule for rule in checker.instance.model.rules}
+                checks = [(name, partial(checker.check_rule, rule, name in hard)) for name, rule in rules.items()]
+                self._unanswered[size] = _without_answer([("the initial states", checker.check_beginning), *checks])
+            self._instances[size] = checker
         return self._instances[size]
 
     def _compiled(self, size: Size) -> Refinement | None:
         try:
             model = that_counts_on(with_size(self._model, size), size.numbers - 1)
-        except ConclaveError:  # not every number of nodes may be possible
+        except ConclaveError:  # the model may reject some numbers of nodes
             return None
         try:
             return Refinement(CompiledInstance(model, self._rules, size), self._graph)
@@ -114,36 +113,36 @@ class Validator:
                 return None
             raise ModelMistake(f"with n={size.nodes}, {mistake.problem}", mistake.remedy, mistake.position) from None
 
-    def _check(self, found: Refinement, claims: Sequence[Claim], ends: Ends | None, left: list[Branch]) -> list[str]:
-        """Compare what a proof says of states in an instance, and note the branches; what Z3 has no answer for."""
-        size = found.instance.size
-        checks: Checks = [(one.function.__name__, partial(found.check_claim, one)) for one in claims]
+    def _check(self, checker: Refinement, preds: Sequence[Claim], ends: Ends | None, sites: list[Branch]) -> list[str]:
+        """Check a proof's predicates in one instance and record branch coverage. Return the inconclusive checks."""
+        size = checker.instance.size
+        checks: Checks = [(predicate.function.__name__, partial(checker.check_claim, predicate)) for predicate in preds]
         if ends is not None:
-            checks.append(("the ends of runs", partial(found.check_ends, ends)))
-        unanswered = [*self._unanswered[size], *_without_answer(checks)]
-        states = found.entered(left)
-        if unanswered:
-            self.sampled.check_states(size, list(dict.fromkeys(states.values())), claims)
+            checks.append(("the ends of runs", partial(checker.check_ends, ends)))
+        inconclusive = [*self._unanswered[size], *_without_answer(checks)]
+        states = checker.entered(sites)
+        if inconclusive:
+            self.sampled.check_states(size, list(dict.fromkeys(states.values())), preds)
         self._entered.update(states)
-        return unanswered
+        return inconclusive
 
 
 def _without_answer(checks: Checks) -> list[str]:
-    """Make checks; the names of those for which Z3 has no answer."""
-    found = []
+    """Run the checks, and return the names of the inconclusive ones."""
+    inconclusive = []
     for name, check in checks:
         try:
             check()
         except NoAnswer:
-            found.append(name)
-    return found
+            inconclusive.append(name)
+    return inconclusive
 
 
 def _in_words(checked: dict[Size, list[str]]) -> str:
     def listed(sizes: Sequence[Size]) -> str:
-        return ", ".join(map(str, sorted({one.nodes for one in sizes})))
+        return ", ".join(map(str, sorted({size.nodes for size in sizes})))
 
-    told = f"Z3 has compared the formulas with the compiled model in all states of n = {listed([*checked])}"
-    names = dict.fromkeys(name for some in checked.values() for name in some)
-    sampled = [f"{name} (n = {listed([size for size, some in checked.items() if name in some])})" for name in names]
-    return f"{told}; compared in sampled states only: {', '.join(sampled)}" if sampled else told
+    summary = f"Z3 has compared the formulas with the compiled model in all states of n = {listed([*checked])}"
+    names = dict.fromkeys(name for omitted in checked.values() for name in omitted)
+    sampled = [f"{name} (n = {listed([size for size, left in checked.items() if name in left])})" for name in names]
+    return f"{summary}; compared in sampled states only: {', '.join(sampled)}" if sampled else summary
