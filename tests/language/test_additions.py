@@ -61,7 +61,7 @@ def neutral(base: type[Model], role: str, depth: int):
     return meaning(model, depth=depth), scope_in_words(model), compiled_size(model)
 
 
-def test_the_inspection_finds_what_is_known_to_be_new():
+def test_the_inspection_finds_known_additions():
     assert {"hung", "cut_link", "has_link", "check_environment", "measure_names"} <= {n for _, n in OF_ENVIRONMENT}
     assert {"was_wished", "elections_left"} <= {name for _, name in OF_SHIPPED}
 
@@ -123,12 +123,12 @@ RING = "    def has_link(self, i, j):\n        return i == j"
         "    hangs = Param(0, 'again', unlimited=True)",
     ],
 )
-def test_a_model_that_asks_for_an_addition_has_it(body):
+def test_a_model_that_opts_in_keeps_the_addition(body):
     assert "stop_hanging" in derive(Election, body).rule_names
 
 
 @pytest.mark.parametrize(("hangs", "states"), [(0, 9), (1, 3), (2, 6)])
-def test_a_given_parameter_bounds_the_own_fault(hangs, states):
+def test_a_given_parameter_bounds_a_custom_fault(hangs, states):
     model = derive(Election, OWN_HANG)(n=2, hangs=hangs)
     assert len(meaning(model)) == states  # pairs of levels below 3 whose sum is at most the bound, if there is one
     assert ("at most" in scope_in_words(model)) == (hangs != 0)
@@ -139,7 +139,7 @@ def test_a_parameter_of_a_withdrawn_addition_is_refused():
         derive(Election, ROLES["scalar"], "cut_for_good")(cut_links=1)
 
 
-def test_what_may_be_an_override_gets_a_warning_until_it_is_marked():
+def test_a_possible_override_is_warned_about_until_it_is_marked():
     own, marked = derive(Election, RING)(), derive(Election, "    @override\n" + RING)()
     assert own.reaches(0, 1) and not marked.reaches(0, 1)
     assert ["has_link is taken as the model's own" in one.problem for one in warnings_of(own, marked)] == [True]

@@ -49,12 +49,12 @@ def times(**environment: int) -> set[tuple[int, ...]]:
 
 
 @pytest.mark.parametrize("drift", [0, 1, 2, 3])
-def test_clocks_ring_as_much_too_early_or_late_as_they_may_drift_in_all(drift: int) -> None:
+def test_timers_expire_early_or_late_by_at_most_the_total_drift(drift: int) -> None:
     every = product(range(2 * TICKS + 3), repeat=2)
     assert times(drift=drift) == {(a, b) for a, b in every if abs(a - TICKS) + abs(b - TICKS) <= drift}
 
 
-def test_who_stands_still_hears_its_alarm_late() -> None:
+def test_a_paused_node_handles_its_timer_late() -> None:
     assert times() == {(TICKS, TICKS)}
     late = range(TICKS, 2 * TICKS + 3)
     assert times(pauses=1) == {(TICKS, at) for at in late} | {(at, TICKS) for at in late}
@@ -64,7 +64,7 @@ def test_who_stands_still_hears_its_alarm_late() -> None:
     "environment",
     [{"drift": 2}, {"drift": UNLIMITED}, {"pauses": 1}, large({"pauses": UNLIMITED, "drift": 1, "crashes": 1})],
 )
-def test_every_engine_sees_the_same(environment: dict[str, Any]) -> None:
+def test_all_engines_agree(environment: dict[str, Any]) -> None:
     model = Alarms(n=2, **environment)
     assert not difference(model, [], most=300)[0]
     expected = breadth_first.search(Interpreter(model), (), 100_000)
@@ -73,7 +73,7 @@ def test_every_engine_sees_the_same(environment: dict[str, Any]) -> None:
     assert (figures.states, figures.transitions) == (expected.states, expected.transitions)
 
 
-def test_without_any_nothing_is_there() -> None:
+def test_zero_budgets_add_no_rules_or_state() -> None:
     run = check(Alarms, n=2)
     assert {rule.name for rule in run.rules} == {"ring", "tick"}
     (late,) = (rule for rule in Alarms(n=14).rules if rule.name == "miss_tick")

@@ -136,7 +136,7 @@ def test_solvers_take_exactly_the_values_of_a_union_for_well_typed() -> None:
     assert solver.check() == z3.unsat
 
 
-def test_anything_of_a_union_is_one_of_its_classes() -> None:
+def test_anything_of_a_union_ranges_over_its_variants() -> None:
     class Start(Model):
         n = Asking.n
         message = Var(Asking.Ask | Asking.Nothing, initial=Anything)
@@ -163,5 +163,5 @@ CLASSES = f"__name__ = {__name__!r}\nfrom dataclasses import dataclass\nfrom typ
         "@dataclass\nclass A:\n    a: bool\n    def __post_init__(self): ...\nx = Var(A)  #! __post_init__ | remove",
     ],
 )
-def test_what_is_no_type_is_refused(text: str) -> None:
+def test_invalid_types_are_rejected(text: str) -> None:
     expect(CLASSES + body(text))

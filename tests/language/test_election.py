@@ -179,7 +179,7 @@ class Parts(Crashes):
         pass
 
 
-def test_whose_step_it_is_a_rule_may_say() -> None:
+def test_a_rule_can_name_its_actor() -> None:
     assert enabled(run(Parts(n=2, crashes=1), "crash(i=1)")) == {
         "first(p=True, i=0, j=1)",
         "second(i=1, j=0)",
@@ -188,7 +188,7 @@ def test_whose_step_it_is_a_rule_may_say() -> None:
     }
 
 
-def test_a_rule_over_what_may_be_nodes_says_whose_step_it_is() -> None:
+def test_an_ambiguous_actor_must_be_named() -> None:
     class Unsaid(Crashes):
         @rule(i=Range(1, Crashes.n))
         def part(self, i: int) -> None:
@@ -199,7 +199,7 @@ def test_a_rule_over_what_may_be_nodes_says_whose_step_it_is() -> None:
     assert caught.value.remedy == 'write @rule(i=..., by="i"), or by=None if it is no node\'s step'
 
 
-def test_what_a_node_sent_before_its_crash_arrives() -> None:
+def test_messages_sent_before_a_crash_arrive() -> None:
     model = run(Pinging(n=2, crashes=1), "ping(i=0)", "crash(i=0)")
     assert enabled(model) == {"on_ping(i=1, sender=0, message=True)", "ping(i=1)"}
 
@@ -242,7 +242,7 @@ def test_a_perfect_detector_never_errs() -> None:
                 assert model.suspects(i, j) == (not model.alive[j])
 
 
-def test_wrong_suspicions_are_counted_and_taken_back() -> None:
+def test_wrong_suspicions_are_counted_and_revoked() -> None:
     model = run(Watching(n=2, wrong_suspicions=1), "suspect_wrongly(i=0, j=1)")
     assert model.suspects(0, 1)
     assert not model.suspects(1, 0)
@@ -307,7 +307,7 @@ def test_how_many_copies_arrive(given: dict[str, Any], most: int, least: int) ->
     assert (max(counts), min(counts)) == (most, least)
 
 
-def test_a_node_type_of_its_own() -> None:
+def test_a_custom_node_type() -> None:
     """Rules of the environment stay those of nodes where a subclass names its nodes anew."""
 
     class Renamed(Crashes):

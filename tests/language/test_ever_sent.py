@@ -200,7 +200,7 @@ def test_runs_are_those_of_links_with_copies(given: dict[str, Any]) -> None:
     }
 
 
-def test_raft_keeps_what_was_said() -> None:
+def test_raft_keeps_sent_messages() -> None:
     """As many states as where the model keeps sets by itself, and as many steps."""
     found, expected = (check(kind, n=3, properties="uniqueness") for kind in (Raft, RaftBySets))
     assert not found.violated and found.figures is not None and expected.figures is not None
@@ -208,12 +208,12 @@ def test_raft_keeps_what_was_said() -> None:
     assert found.figures.transitions == expected.figures.transitions
 
 
-def test_what_is_not_asked() -> None:
+def test_properties_that_are_not_checked() -> None:
     """Whether all can still end well depends on what is lost for good, which no state says."""
     assert check(Raft, n=2, terms=1).left_out.keys() >= {"termination", "no dead end"}
 
 
-def test_a_message_that_need_not_come_keeps_nobody_waiting() -> None:
+def test_optional_deliveries_do_not_prevent_quiescence() -> None:
     """Both have stood in the only term, and nobody has heard anything."""
     violated = check(Raft, n=2, terms=1, properties=("agreement", "no stuck state")).violated
     assert [len(verdict.trace or ()) for verdict in violated.values()] == [2, 2]
@@ -256,7 +256,7 @@ def possible(model: Model, *names: str) -> list[str]:
     return [str(outcome.step) for outcome in interpreter.outcomes(state)]
 
 
-def test_a_message_arrives_again_and_again_until_its_target_crashes() -> None:
+def test_a_message_can_arrive_repeatedly_until_its_target_crashes() -> None:
     model = Mail(crashes=1, restarts=1)
     first, second = "read(i=1, sender=0, message=1)", "read(i=1, sender=0, message=2)"
     assert possible(model, "write()", second, second)[-2:] == [first, second]
@@ -295,7 +295,7 @@ class Endless(Crashes):
     net = Network(Crashes.Node, carries=Term, order=ANY, losses=UNLIMITED, duplicates=UNLIMITED)
 
 
-def test_endless_numbers_are_forgotten_at_last() -> None:
+def test_messages_with_unbounded_counters_are_not_kept() -> None:
     assert not Endless().networks["net"].forgets_nothing
 
 
@@ -308,14 +308,14 @@ def test_endless_numbers_are_forgotten_at_last() -> None:
         (Wordy, "1001 different messages"),
     ],
 )
-def test_what_cannot_be_said(kind: type[Model], problem: str) -> None:
+def test_unsupported_uses_are_rejected(kind: type[Model], problem: str) -> None:
     with pytest.raises(ModelMistake, match=problem) as found:
         check(kind)
     assert "duplicates= a number" in str(found.value)
     assert found.value.position is not None
 
 
-def test_the_interpreter_refuses_to_look_too() -> None:
+def test_the_interpreter_rejects_link_queries_too() -> None:
     with pytest.raises(ModelMistake, match=r"self\.net\.between: net loses"):
         Mail().net.between(0, 1)
 

@@ -80,7 +80,7 @@ def test_a_parameter_bounds_a_fault(kind: type[Model], slips: int) -> None:
     assert figures.states == len(seen) == reachable(slips)
 
 
-def test_what_a_model_counts_itself_is_counted_once() -> None:
+def test_a_self_limiting_fault_is_counted_once() -> None:
     system = compile_model(Counted(slips=3))
     ((_, (cell,)),) = [place for name, place in system.places.items() if name == "slips_left"]
     cells = [3 if one.number == cell else 1 for one in system.cells]
@@ -117,7 +117,7 @@ def test_a_crash_that_a_model_overrides_is_counted(given: dict[str, Any], crashe
         state = outcomes[0].state
 
 
-def test_only_faults_without_end_are_assumed_to_stop() -> None:
+def test_only_unlimited_faults_are_assumed_to_stop() -> None:
     bounded = termination(Frail(crashes=1))
     assert termination(Frail(crashes=2)) == bounded
     assert termination(Frail(crashes=UNLIMITED)) != bounded
@@ -147,7 +147,7 @@ def test_a_fault_that_counts_by_itself_gets_no_second_counter(how: str) -> None:
     assert len(meaning(model)) == (4 if how in COUNTING else 3)  # each of two nodes once, or one of them
 
 
-def test_a_declared_counter_is_lowered_only_where_the_model_says() -> None:
+def test_a_declared_counter_is_decremented_only_by_the_model() -> None:
     body = """
     slips = Param(1, "slips of node 0")
     slips_left = Var(Range(2), initial=slips)

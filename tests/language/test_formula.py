@@ -145,7 +145,7 @@ def test_formulas_are_simplified(claim, same) -> None:
         (always_eventually("p") & always_eventually("q"), always_eventually(atom("p") & "q")),
     ],
 )
-def test_and_not_too_much(claim, other) -> None:
+def test_simplification_is_not_too_aggressive(claim, other) -> None:
     assert normal(claim) != normal(other)
 
 

@@ -70,7 +70,7 @@ def test_conditions_that_leave_no_initial_state() -> None:
         Never()
 
 
-def test_a_condition_that_goes_wrong() -> None:
+def test_a_condition_that_raises() -> None:
     class Wrong(Sorted):
         @initial
         def divides(self) -> bool:
@@ -93,7 +93,7 @@ class Nested(Model):
     pair = Var(Record(row=Row, number=Range(3)))
 
 
-def test_declarations_inside_of_others_say_what_they_start_with() -> None:
+def test_nested_declarations_give_initial_values() -> None:
     model, row = Nested(), (3, 3)
     ways = [(one, other) for one in ((0, 1), (1, 0)) for other in ((0, 1), (1, 0))]
     assert list(model.initial_states()) == [
@@ -101,7 +101,7 @@ def test_declarations_inside_of_others_say_what_they_start_with() -> None:
     ]
 
 
-def test_parts_that_start_in_too_many_ways_together() -> None:
+def test_too_many_combinations_of_initial_parts() -> None:
     class Many(Model):
         Node = Range(9)
         orders = Map(Node, Map(Node, Node, initial=Permutations))
@@ -119,6 +119,6 @@ def test_parts_that_start_with_anything_are_only_described() -> None:
     assert (values.kind, values.listed, values.count) == (InitialKind.ANYTHING, (), 9**81)
 
 
-def test_initial_states_told_apart_by_some_variables_alone() -> None:
+def test_initial_states_projected_to_some_variables() -> None:
     assert list(Sorted().initial_states(by=("most", "number"))) == list(Sorted().initial_states())
     assert list(Starting().initial_states(by=("free",))) == [((1, 2), free, (None, None)) for free in range(3)]

@@ -29,12 +29,12 @@ class Climb(Model):
         return all(0 in ever(self.height[i]) for i in self.Node)
 
 
-def test_a_lemma_is_asked_by_its_name_only() -> None:
+def test_a_lemma_is_checked_only_by_name() -> None:
     assert check(Climb).holds
     assert check(Climb, properties="all are low").violated["all are low"].trace is not None
 
 
-def test_no_state_tells_what_was_ever_held() -> None:
+def test_ever_cannot_be_evaluated_in_a_state() -> None:
     with pytest.raises(ModelMistake, match="use --engine every-n"):
         check(Climb, properties="all began at the bottom")
     assert check(Climb, properties="all began at the bottom", engine="every-n").holds

@@ -90,7 +90,7 @@ class Lively(Crashes):
         (lambda: invariant(property(method)), "is not a method"),  # type: ignore[type-var]
     ],
 )
-def test_what_would_go_unnoticed(make: Callable[[], object], problem: str) -> None:
+def test_silently_ignored_marks_are_rejected(make: Callable[[], object], problem: str) -> None:
     with pytest.raises(ModelMistake) as caught:
         make()
     assert problem in caught.value.problem

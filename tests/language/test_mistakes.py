@@ -160,7 +160,7 @@ def test_check_parameters_may_refuse() -> None:
         load(source, n=4)
 
 
-def test_check_parameters_that_goes_wrong_itself() -> None:
+def test_check_parameters_that_raises() -> None:
     mistake = expect_at(body("def check_parameters(self):\n    return 1 // (self.n - 3)  #!"))
     assert "check_parameters raised ZeroDivisionError" in mistake.problem
 

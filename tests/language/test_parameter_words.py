@@ -11,7 +11,7 @@ from conclave.models.chang_roberts import ChangRoberts
 from conclave.runs.environment import faults_in_words, scope_in_words
 
 
-def test_words_and_tables_mean_the_same() -> None:
+def test_arguments_and_tables_mean_the_same() -> None:
     words = parse_parameters(ChangRoberts, ["n=4", "identities=2,1,4,3", "losses=unlimited", "order=any"])
     table = {"n": 4, "identities": [2, 1, 4, 3], "losses": "unlimited", "order": "any"}
     assert words == parameters_of_table(ChangRoberts, table)
@@ -35,7 +35,7 @@ def test_words_and_tables_mean_the_same() -> None:
         ("announcement=maybe", "parameter announcement takes true or false"),
     ],
 )
-def test_words_that_do_not_fit(word: str, message: str) -> None:
+def test_invalid_arguments(word: str, message: str) -> None:
     with pytest.raises(UsageError, match=message):
         bind(ChangRoberts, parse_parameters(ChangRoberts, [word]))
 
@@ -51,14 +51,14 @@ def test_a_parameter_given_twice() -> None:
         parse_parameters(ChangRoberts, ["n=3", "n=4"])
 
 
-def test_environments_in_words() -> None:
+def test_fault_descriptions() -> None:
     assert faults_in_words(ChangRoberts(n=2)) == "no faults"
     model = ChangRoberts(n=4, crashes=1, losses=-1, **parse_parameters(ChangRoberts, ["order=any"]))
     assert faults_in_words(model) == "at most 1 crash, any number of lost messages, reordering links"
     assert scope_in_words(model).startswith("all interleavings, n=4, at most 1 crash, ")
 
 
-def test_a_model_may_say_where_it_is_to_be_looked_at() -> None:
+def test_where_supplies_default_parameters() -> None:
     class Long(ChangRoberts):
         where = {"n": 5, "losses": "unlimited"}
 

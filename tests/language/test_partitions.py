@@ -56,7 +56,7 @@ def run_of(model: Greeting, *names: str) -> Trace:
     return replay(model, initial, steps)
 
 
-def test_what_is_sent_over_a_split_is_lost_until_it_heals() -> None:
+def test_messages_across_a_partition_are_lost_until_it_heals() -> None:
     model = Greeting(n=3, partitions=1)
     trace = run_of(model, "greet(i=1)", "partition(apart=1)", "greet(i=2)", "heal()")
     assert trace.steps[2].sent[0].vanished
@@ -90,7 +90,7 @@ def test_as_many_states_as_the_interpreter_finds(faults: dict[str, Any]) -> None
     assert (figures.states, figures.transitions) == (expected.states, expected.transitions)
 
 
-def test_every_topology_is_looked_at() -> None:
+def test_every_topology_is_explored() -> None:
     """Links are there or not in both directions alike, and no run changes that."""
     model = Greeting(n=4, links=Topology.ANY)
     graphs = set()
@@ -130,18 +130,18 @@ def test_a_majority_has_to_be_linked() -> None:
     assert model.can_elect()
 
 
-def test_a_split_gives_bully_two_leaders() -> None:
+def test_a_partition_gives_bully_two_leaders() -> None:
     found = check(Bully, properties="uniqueness", n=2, partitions=1).violated["uniqueness"]
     assert found.trace is not None
     assert "partition" in {step.rule.name for step in found.trace}
 
 
-def test_without_any_nothing_is_there() -> None:
+def test_zero_budgets_add_no_rules_or_state() -> None:
     request = Request(Greeting(n=3))
     assert not {"partition", "link_fails", "heal"} & {rule.name for rule in check(request.model).rules}
 
 
-def test_large_rings_pay_nothing_for_splits_that_do_not_happen() -> None:
+def test_disabled_partitions_cost_large_rings_nothing() -> None:
     """A split is one of 2 ** (n - 1), each of which would be compiled."""
     (partition,) = (rule for rule in Greeting(n=14).rules if rule.name == "partition")
     assert partition.parameters[0].type.size == 1

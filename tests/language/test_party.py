@@ -164,7 +164,7 @@ class Replicas(Model):
     ],
     ids=lambda model: str(model.parameters),
 )
-def test_as_the_interpreter_says(model: Model) -> None:
+def test_compiled_steps_match_the_interpreter(model: Model) -> None:
     problem, figures = difference(model, invariants_of(model), most=300)
     assert not problem
     assert figures["states"] >= 20
@@ -227,7 +227,7 @@ def test_links_that_do_not_exist_cost_nothing() -> None:
     assert not {"clients[1][2].slot0", "clients[store 0][store 1].slot0"} & varying
 
 
-def test_everybody_has_a_name() -> None:
+def test_every_party_has_a_name() -> None:
     model = Replicas()
     assert [node_name(model, party) for party in parties(model)] == ["node 1", "node 2", "store 0", "store 1", "log"]
     names = {str(outcome.step) for state in model.initial_states() for outcome in Interpreter(model).outcomes(state)}
@@ -250,7 +250,7 @@ class Wrong(Lock):
         self.net.send(i, (i + 1) % self.n, Kind.ASK)
 
 
-def test_who_sends_over_no_link_is_at_fault() -> None:
+def test_sending_over_a_missing_link_is_a_model_error() -> None:
     found = check(Wrong, n=2).verdicts[0]
     assert found.outcome is Outcome.MODEL_ERROR
     assert "net only has links between Range(0, 2) and lock store" in found.reason

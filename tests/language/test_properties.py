@@ -58,7 +58,7 @@ class Broken(Lamp):
         return left_out("it is broken")
 
 
-def test_models_carry_their_own() -> None:
+def test_models_declare_properties() -> None:
     assert [one.name for one in temporal_of(Lamp())] == ["lights", "stays"]
     lights = temporal_of(Lamp())[0]
     assert lights.doc == "It lights up."
@@ -67,7 +67,7 @@ def test_models_carry_their_own() -> None:
     assert str(temporal_of(Lamp())[1].formula(Lamp())) == "true"
 
 
-def test_subclasses_override_and_take_away() -> None:
+def test_subclasses_override_and_remove_properties() -> None:
     lights, never = temporal_of(Broken())
     assert str(lights.formula(Broken())) == "always(~is lit)"
     assert lights.telling.otherwise == "it stays dark"
@@ -138,7 +138,7 @@ def test_methods_combine_to_formulas() -> None:
         (lambda m: always(m.is_as), r"is_as\(self, lit\) needs a value .* atom\(self.is_as, arguments="),
     ],
 )
-def test_what_python_would_take_for_true_at_once_is_a_mistake(claim: Callable[[Any], Formula], words: str) -> None:
+def test_a_formula_used_as_a_boolean_is_a_mistake(claim: Callable[[Any], Formula], words: str) -> None:
     with pytest.raises(ModelMistake, match=words):
         TemporalProperty("wrong", claim).formula(Lamp())
 

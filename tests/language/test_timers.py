@@ -55,7 +55,7 @@ class Everywhere(Model):
         return self.one > 0 or self.each[0] + self.each[1] + self.pairs[0][1] + self.row.left == 0
 
 
-def test_all_timers_go_down_together() -> None:
+def test_all_timers_count_down_together() -> None:
     interpreter = Interpreter(Everywhere())
     model, state = interpreter.model, next(iter(interpreter.initial_states()))
     seen = []
@@ -115,7 +115,7 @@ class PromptAnswer(Answer):
         super().on_message(i, sender, message)
 
 
-def test_a_time_out_is_never_wrong_where_messages_are_prompt() -> None:
+def test_a_timeout_is_never_wrong_if_messages_are_prompt() -> None:
     assert not check(PromptAnswer).violated
     wrong = check(Answer).violated["who waits in vain is right"]
     assert wrong.trace is not None
@@ -213,6 +213,6 @@ def test_ticks_are_given_by_name() -> None:
             Timer(*wrong)  # type: ignore[call-overload]
 
 
-def test_what_is_prompt_cannot_be_put_off_for_ever() -> None:
+def test_a_prompt_rule_must_be_fair() -> None:
     with pytest.raises(ModelMistake, match="put off for ever"):
         rule(prompt=True, fair=None)(lambda self: None)

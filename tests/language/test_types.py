@@ -144,7 +144,7 @@ def assert_numbered(of: Type) -> None:
     ],
     ids=str,
 )
-def test_what_is_no_value(of: Type, value: object) -> None:
+def test_invalid_values(of: Type, value: object) -> None:
     assert not of.contains(value)
 
 
@@ -156,7 +156,7 @@ def test_bags_have_one_form() -> None:
     assert of.join(of.split(of.canonical(elements))) == of.canonical(elements)
 
 
-def test_values_of_large_types_come_one_by_one() -> None:
+def test_values_of_large_types_are_generated_lazily() -> None:
     large = MapType(IntType(0, 30), MapType(IntType(0, 30), SetType(IntType(0, 30))))
     assert next(large.values()) == large.first
     assert len(list(islice(large.values(), 10))) == 10

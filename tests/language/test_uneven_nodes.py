@@ -56,7 +56,7 @@ def test_compiled_as_interpreted(words: list[str]) -> None:
     assert figures["steps"] > 30
 
 
-def test_a_setting_is_for_all_or_for_each() -> None:
+def test_a_per_node_parameter_takes_one_value_or_one_for_each() -> None:
     one, each = Waiting(n=3, patience=4), Waiting(**parse_parameters(Waiting, ["patience=4,1,2", "n=3"]))
     assert (one.patience, each.patience) == ((4, 4, 4), (4, 1, 2))
     assert (title_of("waiting", one), title_of("waiting", each)) == (
@@ -71,7 +71,7 @@ def test_a_setting_is_for_all_or_for_each() -> None:
         Param((1, 2), per=Election.Node)
 
 
-def test_who_hangs_takes_some_steps_and_time_goes_on() -> None:
+def test_a_hung_node_takes_its_other_steps_and_time_passes() -> None:
     model = Waiting(n=1, hangs=1, patience=1)
     interpreter, state = Interpreter(model), model.dump()
     for wanted in ("begin", "tick", "lead", "hang"):
@@ -102,7 +102,7 @@ def test_a_cut_link_stays_cut() -> None:
     assert not model.majority_is_up() or model.are_linked(1, 2)
 
 
-def test_a_setting_needs_nodes_from_0() -> None:
+def test_a_per_node_parameter_needs_nodes_from_0() -> None:
     class Odd(Model):
         Node = Range(1, 3)
         speed = Param(1, per=Node)

@@ -146,7 +146,7 @@ def test_queues() -> None:
         view[-2]
 
 
-def test_what_is_behind_an_optional_value() -> None:
+def test_views_of_optional_values() -> None:
     view, state = variable(OptionalType(PAIR), (1, 1))
     view.a = 2
     assert state["x"] == (2, 1)
@@ -171,7 +171,7 @@ def test_what_is_behind_an_optional_value() -> None:
     ],
     ids=itertools.count(),
 )
-def test_values_find_their_plain_form(of: Type, value: Any, plain: Plain) -> None:
+def test_values_convert_to_plain(of: Type, value: Any, plain: Plain) -> None:
     assert lower(of, value) == plain
 
 
@@ -204,6 +204,6 @@ def test_loops_over_types_yield_values_as_models_see_them() -> None:
         sets[0].add(True)
 
 
-def test_values_in_words() -> None:
+def test_values_as_text() -> None:
     assert show(lift(SetType(SMALL), frozenset({2, 1}))) == "{1, 2}"
     assert show("x") == "'x'"

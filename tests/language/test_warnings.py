@@ -43,7 +43,7 @@ def files(tmp_path, monkeypatch):
 
 
 @pytest.mark.parametrize("engine", ["explorer", "induction"])
-def test_it_stands_directly_below_the_verdicts(capsys, engine):
+def test_a_warning_is_printed_below_the_verdicts(capsys, engine):
     assert main(["run", "./doubtful.py", "--engine", engine]) == 0
     assert "\n  warning: doubtful.py:7:5: x is doubtful\n      think twice\n\n" in capsys.readouterr().out
 

@@ -19,5 +19,5 @@ from conclave.runs.chances import Value
         ("1", "2", "1 to 2"),
     ],
 )
-def test_only_digits_that_are_sure_are_shown(low: str, high: str, words: str) -> None:
+def test_only_certain_digits_are_shown(low: str, high: str, words: str) -> None:
     assert str(Value(Fraction(low), Fraction(high))) == words

@@ -50,20 +50,20 @@ def asked(of: type[Election], *names: str) -> list[str]:
     return [one.name for one in chosen.states] + [one.name for one, _ in chosen.temporal]
 
 
-def test_what_is_claimed_is_asked() -> None:
+def test_claimed_properties_are_checked() -> None:
     assert asked(Idle) == EVERY + EVERY_RUN
     assert asked(Modest) == asked(Heir) == ["uniqueness", "no dead leader", "quiet"]
     assert asked(Bold) == [*EVERY, "quiet", "recovery"]
 
 
-def test_what_is_not_claimed_is_asked_by_its_name() -> None:
+def test_unclaimed_properties_are_checked_by_name() -> None:
     assert asked(Modest, "termination", "quiet") == ["quiet", "termination"]
     verdict = check(Modest, n=1, properties="termination").violated["termination"]
     assert verdict.reason.endswith("and no live node leads: node 0 knows of no leader.")
 
 
 @pytest.mark.parametrize("engine", ["explorer", "bmc", "induction", "simulate", "auto"])
-def test_a_note_says_what_is_not_claimed(engine: str) -> None:
+def test_a_note_lists_unclaimed_properties(engine: str) -> None:
     run = check(Modest, n=1, engine=engine, seconds=0.5 if engine == "simulate" else None)
     assert not run.violated
     assert run.left_out.keys() >= {"validity", "agreement", "no stuck state", *EVERY_RUN}
@@ -106,7 +106,7 @@ class Taken(Idle):
         (Taken, "another name"),
     ],
 )
-def test_claims_that_there_are_not_are_refused(of: type[Election], message: str) -> None:
+def test_unknown_names_in_claims_are_rejected(of: type[Election], message: str) -> None:
     with pytest.raises(ModelMistake, match=message) as caught:
         choose(of(), ["uniqueness"])
     lines, first = inspect.getsourcelines(of)
@@ -116,7 +116,7 @@ def test_claims_that_there_are_not_are_refused(of: type[Election], message: str)
     assert of in (OneWord, Taken) or "uniqueness, validity" in str(caught.value)
 
 
-def test_the_list_shows_what_is_claimed(capsys: pytest.CaptureFixture[str]) -> None:
+def test_the_list_shows_claimed_properties(capsys: pytest.CaptureFixture[str]) -> None:
     assert main(["list", f"{__file__}:Modest"]) == 0
     shown = capsys.readouterr().out
     assert "\nclaims: uniqueness, no dead leader\n" in shown
@@ -126,7 +126,7 @@ def test_the_list_shows_what_is_claimed(capsys: pytest.CaptureFixture[str]) -> N
     assert "not claimed" not in capsys.readouterr().out
 
 
-def test_suites_expect_nothing_of_what_is_not_claimed(tmp_path: Path) -> None:
+def test_suites_ignore_unclaimed_properties(tmp_path: Path) -> None:
     file = tmp_path / "suite.toml"
     text = f'model = "{__file__}:Modest"\n[[configuration]]\nparameters = {{ n = 1 }}\n'
     file.write_text(text)

@@ -93,7 +93,7 @@ def test_nothing_is_refuted_by_the_bound() -> None:
 
 
 @pytest.mark.parametrize("engine", ["pdr", "induction"])
-def test_as_z3_sees_it(engine: str) -> None:
+def test_z3_agrees(engine: str) -> None:
     asked = ("agreement", "no stuck state")
     run = ask(Request(Outbidding(n=2), properties=asked), engine)
     assert {verdict.outcome for verdict in run.verdicts} == {Outcome.HOLDS}
@@ -141,5 +141,5 @@ class Dividing(Model):
         bound(1 // self.x > 1)
 
 
-def test_a_bound_that_goes_wrong_is_a_mistake_and_no_horizon() -> None:
+def test_a_bound_that_raises_is_a_mistake_and_no_horizon() -> None:
     assert not difference(Dividing(), [])[0]

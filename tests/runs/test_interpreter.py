@@ -95,7 +95,7 @@ def test_which_messages_may_arrive(order: object) -> None:
     assert arriving == ([own, first] if order is FIFO else [own, first, second])
 
 
-def test_what_a_step_sends() -> None:
+def test_sent_messages_are_recorded() -> None:
     model = Mail(n=2, crashes=1)
     _, (crash, write) = run(model, "crash(i=1)", "write(i=0, x=1)")
     assert crash.sent == ()
@@ -106,7 +106,7 @@ def test_what_a_step_sends() -> None:
     )
 
 
-def test_links_lose_and_double_the_next_message() -> None:
+def test_links_lose_and_duplicate_the_next_message() -> None:
     model = Mail(n=2)
     state, _ = run(model, "write(i=0, x=0)")
     named = outcomes(model, state)
@@ -123,7 +123,7 @@ def test_links_lose_and_double_the_next_message() -> None:
     assert not any(name.startswith("duplicate(") for name in outcomes(model, after)), "once only"
 
 
-def test_a_step_that_is_not_possible() -> None:
+def test_a_disabled_step() -> None:
     model = Mail(n=2)
     interpreter = Interpreter(model)
     state, (outcome,) = run(model, "write(i=0, x=0)")
@@ -179,7 +179,7 @@ LINES = [line.split("#")[0].strip() for line in Path(__file__).read_text().split
         (7, "IndexError: list index out of range", "self.x = [1, 2][self.x + 2]"),
     ],
 )
-def test_faults_tell_the_line(way: int, problem: str, line: str) -> None:
+def test_model_errors_report_the_line(way: int, problem: str, line: str) -> None:
     model = Trouble()
     outcome = outcomes(model, next(model.initial_states()))[f"go(way={way})"]
     assert outcome.state is None
@@ -192,7 +192,7 @@ def test_faults_tell_the_line(way: int, problem: str, line: str) -> None:
     assert position.column > 1
 
 
-def test_a_fault_does_not_spoil_what_follows() -> None:
+def test_a_model_error_does_not_affect_later_steps() -> None:
     model = Trouble()
     state = next(model.initial_states())
     named = outcomes(model, state)
@@ -210,12 +210,12 @@ def test_predicates() -> None:
     assert caught.value.position.file == __file__
 
 
-def test_a_mistake_is_no_finding() -> None:
+def test_an_invalid_model_is_not_a_model_error() -> None:
     with pytest.raises(ModelMistake):
         fault_of(ModelMistake("wrong", "write it right"))
 
 
-def test_endless_recursion_is_a_fault() -> None:
+def test_infinite_recursion_is_a_model_error() -> None:
     class Endless(Model):
         x = Var(Bool)
 
@@ -230,7 +230,7 @@ def test_endless_recursion_is_a_fault() -> None:
     assert str(outcomes(model, (False,))["go()"].fault).endswith("endless recursion")
 
 
-def test_a_failed_assertion_is_a_fault_with_its_words() -> None:
+def test_a_failed_assertion_is_a_model_error_with_its_message() -> None:
     class Sure(Model):
         x = Var(Range(3))
 

@@ -28,12 +28,12 @@ def test_sizes(text: str, size: int) -> None:
 
 
 @pytest.mark.parametrize("text", ["", "much", "-1G", "0", "2X", "G"])
-def test_what_is_no_size(text: str) -> None:
+def test_invalid_sizes(text: str) -> None:
     with pytest.raises(UsageError, match="--memory takes a size"):
         parse_memory(text)
 
 
-def test_the_default_is_something() -> None:
+def test_there_is_a_default_limit() -> None:
     assert default_memory() >= 64 << 20
 
 
@@ -69,7 +69,7 @@ def files(top: Path, texts: dict[str, str]) -> Path:
         ),
     ],
 )
-def test_what_is_free_heeds_containers(texts: dict[str, str], kilobytes: int, tmp_path: Path) -> None:
+def test_free_memory_respects_containers(texts: dict[str, str], kilobytes: int, tmp_path: Path) -> None:
     assert free_memory(files(tmp_path, texts)) == kilobytes << 10
 
 

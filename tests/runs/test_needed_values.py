@@ -51,16 +51,16 @@ class Counted(Model):
         self.done[i] = True
 
 
-def test_a_value_that_enables_a_step_is_told() -> None:
+def test_a_value_that_enables_a_step_is_shown() -> None:
     assert initial_lines(run(Hidden(), "lose")) == [("left", "0"), ("lost", "False")]
     assert ("barred", "all False") in initial_lines(run(Counted(), "go(i=0)"))
 
 
-def test_a_run_without_steps_is_told_by_its_whole_state() -> None:
+def test_a_run_without_steps_shows_its_whole_state() -> None:
     assert initial_lines(run(Hidden())) == [("left", "0"), ("unused", "False"), ("lost", "False")]
 
 
-def test_what_only_counts_faults_is_not_told() -> None:
+def test_fault_counters_are_not_shown() -> None:
     assert "crashes_left" not in dict(initial_lines(run(Hasty(n=2, crashes=1), "crash(i=0)")))
 
 

@@ -104,7 +104,7 @@ class TwoKinds(Model):
         (Countless(), []),
     ],
 )
-def test_everybody_has_a_name(model: Model, names: list[str]) -> None:
+def test_every_party_has_a_name(model: Model, names: list[str]) -> None:
     assert [node_name(model, party) for party in parties(model)] == names
 
 
@@ -115,7 +115,7 @@ def test_short_names() -> None:
     ]  # fmt: skip
 
 
-def test_whose_a_step_is() -> None:
+def test_the_actor_of_a_step() -> None:
     """A rule over the type of the nodes or of a network's ends; not one over numbers that happen to be the same."""
     model = LockServer()
     found = {rule.name: rule.actor is not None for rule in model.rules}

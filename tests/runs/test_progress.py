@@ -16,7 +16,7 @@ def test_a_pause_does_not_stop_it() -> None:
     assert rate.at(13.0, 10_000_000) == pytest.approx(10e6 / 3)
 
 
-def test_what_is_long_ago_does_not_count() -> None:
+def test_old_samples_do_not_count() -> None:
     rate = Rate(0.0)
     for tenth in range(1, 101):
         fast = rate.at(tenth / 10, 1_000_000 * tenth)
@@ -27,7 +27,7 @@ def test_what_is_long_ago_does_not_count() -> None:
 
 
 @given(st.lists(st.tuples(st.floats(0, 5), st.integers(0, 10**7)), min_size=1))
-def test_it_is_taken_over_the_span_at_least(steps: list[tuple[float, int]]) -> None:
+def test_the_rate_covers_at_least_the_window(steps: list[tuple[float, int]]) -> None:
     rate, now, total, seen = Rate(0.0), 0.0, 0, [(0.0, 0)]
     for seconds, more in steps:
         now, total = now + seconds, total + more

@@ -52,13 +52,13 @@ def test_a_run_to_a_state_in_which_the_property_holds() -> None:
 
 
 @pytest.mark.parametrize("name", ["agreement", "no stuck state"])
-def test_a_run_to_a_state_in_which_the_property_is_not_asked(name: str) -> None:
+def test_a_run_to_a_state_outside_the_scope(name: str) -> None:
     model = Greedy(n=2)
     with pytest.raises(ReplayError, match=f"{name} is not asked in a state where claim"):
         refuted(JUDGE, named(model, name), run_of(model))
 
 
-def test_a_run_to_a_state_in_which_the_property_cannot_be_told() -> None:
+def test_a_run_to_a_state_in_which_the_property_raises() -> None:
     model = Counter(most=3)
     verdict = refuted(JUDGE, named(model, "divides"), run_of(model, "up()", "up()"))
     assert verdict.outcome is Outcome.MODEL_ERROR
@@ -78,7 +78,7 @@ class Terms(Model):
         self.term[i] += 1
 
 
-def test_a_state_is_told_with_the_numbers_that_nodes_have() -> None:
+def test_a_state_is_described_with_absolute_counters() -> None:
     trace = run_of(Terms(), "grow(i=0)", "grow(i=1)", "grow(i=1)")
     level = told_by(lambda m: f"terms {m.term[0]} and {m.term[1]}")(lambda m: False)
     one = Property("level", Scope.ALWAYS, level)

@@ -13,7 +13,7 @@ class Kind(Enum):
     TELL = 1
 
 
-def test_a_record_tells_only_what_says_something() -> None:
+def test_a_record_shows_only_informative_fields() -> None:
     of = RecordType((("kind", EnumType(Kind)), ("who", OptionalType(IntType(0, 2))), ("start", IntType(0, 0))))
     assert value_words(of, (Kind.ASK, None, 0)) == "ASK", "none, and the only value there is"
     assert value_words(of, (Kind.TELL, 2, 0)) == "TELL, who=2"

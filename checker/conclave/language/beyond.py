@@ -1,4 +1,4 @@
-"""What a step passes that a condition behind it may make void: a bound of the model, the range of a variable."""
+"""Deferred reports that a step exceeds a model bound or a variable's range; a later guard may still disable it."""
 
 from __future__ import annotations
 
@@ -10,30 +10,30 @@ from conclave.language.source_places import here
 
 class _Thread(threading.local):
     step: Passed | None = None
-    """What the step that it executes has passed, if somebody notes that."""
+    """The recorder of the step that this thread is executing, if any."""
 
 
 _thread = _Thread()
 
 
 def go_beyond() -> None:
-    """Note that the step passes a bound; raises ``Beyond`` where nobody notes that."""
+    """Record that the current step exceeds a bound; raise ``Beyond`` if no recorder is active."""
     if _thread.step is None:
         raise Beyond
     _thread.step.is_beyond = True
 
 
-def leave_range(fault: ModelFault) -> None:
-    """Note that a number leaves the range of its variable; raises the fault where nobody notes that."""
+def leave_range(error: ModelFault) -> None:
+    """Record that a number leaves the range of its variable; raise ``error`` if no recorder is active."""
     step = _thread.step
     if step is None:
-        raise fault
+        raise error
     if step.fault is None and not step.is_beyond:
-        step.fault = fault.at(here())
+        step.fault = error.at(here())
 
 
 class Passed:
-    """While the block runs, a step is executed that goes on behind what it passes; this is what comes first."""
+    """Context manager that records the first limit that a step exceeds, and lets the step continue."""
 
     is_beyond = False
     fault: ModelFault | None = None

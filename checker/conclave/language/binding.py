@@ -25,14 +25,14 @@ from conclave.language.types import IntType, Type
 from conclave.language.warnings import begin_warnings
 
 MOST_LEAVES = 100_000
-"""The most scalars and queues that a state may consist of."""
+"""Maximum number of scalars and queues in a variable."""
 
 _Starts = dict[str, tuple[Any, Position | None]]
-"""For each variable, its declaration or its initial value, and the place to blame if that is wrong."""
+"""For each variable, its declaration or initial value, and the source position for error messages."""
 
 
 class BoundModel(Declarations):
-    """What engines read of one configuration of a model. ``bind`` sets all of it."""
+    """One configuration of a model, as the engines see it. ``bind`` sets all attributes."""
 
     parameters: dict[str, Any]
     variables: dict[str, Type]
@@ -40,33 +40,33 @@ class BoundModel(Declarations):
     counting: tuple[Counting, ...]
     rules: tuple[Rule, ...]
     party_type: IntType | None
-    """All parties that are no nodes."""
+    """The type of all external processes."""
     initial_values: dict[str, InitialValues]
     _timers: list[RunningDown]
     __given__: tuple[str, ...]
-    """The parameters that were given, in their order."""
+    """Names of the parameters that were passed explicitly, in order."""
     _resolved: dict[int, Any]
-    """The type of each declaration that has been resolved, by its ``id``."""
+    """Cache of resolved types, by the ``id`` of the declaration."""
 
     def check_parameters(self) -> None:
-        """Override to demand more of the parameters than their own bounds: raise ``UsageError``."""
+        """Override this to constrain the parameters beyond their own bounds, by raising ``UsageError``."""
 
     def _resolve(self, declaration: Domain[Any], name: str = "a type") -> Any:
         resolved = self._resolved.get(id(declaration))
         if resolved is None:
             try:
                 resolved = declaration.resolve(self.parameters, self)
-            except Exception as problem:
-                raise mistake_of(problem, name, declaration.position) from None
+            except Exception as error:
+                raise mistake_of(error, name, declaration.position) from None
             self._resolved[id(declaration)] = resolved
         return resolved
 
 
 def bind(model: BoundModel, given: Mapping[str, Any], sizes: Mapping[str, int]) -> None:
-    """Set the attributes of a new model; raises ``UsageError`` or ``ModelMistake``.
+    """Set the attributes of a new model. Raise ``UsageError`` or ``ModelMistake`` if it cannot be bound.
 
-    given: values of parameters.
-    sizes: values of the sizes that the author has left open. They grow until the initial values fit.
+    given: parameter values.
+    sizes: values of the open sizes. They grow until the initial values fit.
     """
     # Assignments to a model go to its variables, so its own attributes are written to its dictionary.
     attributes = vars(model)
@@ -74,14 +74,14 @@ def bind(model: BoundModel, given: Mapping[str, Any], sizes: Mapping[str, int]) 
         attributes.clear()
         begin_warnings(model)
         _bind_parameters(model, given, sizes)
-        starts = _bind_variables(model)
+        initializers = _bind_variables(model)
         _bind_rules(model)
         try:
             model.check_parameters()
-        except Exception as problem:
-            raise mistake_of(problem, "check_parameters", None) from None
+        except Exception as error:
+            raise mistake_of(error, "check_parameters", None) from None
         try:
-            values = {name: _initial_values(model, name, *starts[name]) for name in model.variables}
+            values = {name: _initial_values(model, name, *initializers[name]) for name in model.variables}
             break
         except Overflow as overflow:
             sizes = {**sizes, overflow.size.name: 1 << overflow.needed.bit_length()}
@@ -91,13 +91,13 @@ def bind(model: BoundModel, given: Mapping[str, Any], sizes: Mapping[str, int]) 
 
 
 def parameter_values(cls: type[Declarations], given: Mapping[str, Any]) -> dict[str, Any]:
-    """The value of every parameter of a class; raises ``UsageError`` for one that does not exist or does not fit."""
+    """Return the value of every parameter; raise ``UsageError`` if a given one is unknown or invalid."""
     declared = cls.declared_parameters
     for name in given:
         if name not in declared:
-            known = ", ".join(declared) or "none"
+            listed = ", ".join(declared) or "none"
             raise UsageError(
-                f"{cls.__name__} has no parameter {name}{nearest(name, declared)} (its parameters: {known})"
+                f"{cls.__name__} has no parameter {name}{nearest(name, declared)} (its parameters: {listed})"
             )
     return {name: parameter.accept(given.get(name, parameter.default)) for name, parameter in declared.items()}
 
@@ -115,21 +115,21 @@ def _bind_variables(model: BoundModel) -> _Starts:
     """Resolve the declared variables, and add those that count the faults of networks and parties."""
     variables: dict[str, Type] = {}
     networks: dict[str, Links] = {}
-    starts: _Starts = {}
+    initializers: _Starts = {}
     for name, declaration in model.declared_variables.items():
         variables[name] = model._resolve(declaration, name)
         if variables[name].width > MOST_LEAVES:
             problem = f"{name} consists of {variables[name].width} values; at most {MOST_LEAVES} are possible"
             raise ModelMistake(problem, "use smaller domains", declaration.position)
-        starts[name] = declaration, declaration.position
+        initializers[name] = declaration, declaration.position
         if isinstance(declaration, Network):
             networks[name] = links = declaration.links(model.parameters, model)
             for fault, bound in (("losses", links.losses), ("duplicates", links.duplicates)):
                 if bound > 0:
                     counter = _fault_counter(type(model), name, fault)
-                    variables[counter], starts[counter] = IntType(0, bound), (bound, declaration.position)
-    for name, variable_type, start in party_variables(model):
-        variables[name], starts[name] = variable_type, (start, None)
+                    variables[counter], initializers[counter] = IntType(0, bound), (bound, declaration.position)
+    for name, variable_type, initial in party_variables(model):
+        variables[name], initializers[name] = variable_type, (initial, None)
     attributes = vars(model)
     attributes["variables"] = variables
     attributes["counting"] = counting(model, variables)
@@ -137,11 +137,11 @@ def _bind_variables(model: BoundModel) -> _Starts:
     # The author's code may read variables before the initial values are known.
     attributes["_state"] = {name: variable_type.first for name, variable_type in variables.items()}
     attributes["_timers"] = timers_of(type(model), model.declared_variables, variables)
-    return starts
+    return initializers
 
 
 def _fault_counter(cls: type[Declarations], network: str, fault: str) -> str:
-    """The name of the variable that counts a network's faults; raises ``ModelMistake`` if the model has taken it."""
+    """Return the name of a network's fault counter; raise ``ModelMistake`` if the model already uses that name."""
     counter = f"{network}_{fault}_left"
     if counter in cls.declared_variables or hasattr(cls, counter):
         problem = f"{counter} is what the {fault} of {network} are counted in"
@@ -154,15 +154,15 @@ def _bind_rules(model: BoundModel) -> None:
     vars(model)["rules"] = (*rules, rule_of_time(tick, model.rule_names)) if model._timers else rules
 
 
-def _initial_values(model: BoundModel, name: str, start: Any, place: Position | None) -> InitialValues:
-    """The values that a variable may start with; raises ``Overflow`` if they need an open size to be larger."""
+def _initial_values(model: BoundModel, name: str, initial: Any, position: Position | None) -> InitialValues:
+    """Return a variable's initial values; raise ``Overflow`` if they need a larger open size."""
     variable_type = model.variables[name]
     try:
-        return (declared_values if isinstance(start, Domain) else initial_values)(variable_type, start, model)
-    except Exception as problem:
-        if isinstance(problem, Overflow) and problem.size.is_open:
+        return (declared_values if isinstance(initial, Domain) else initial_values)(variable_type, initial, model)
+    except Exception as error:
+        if isinstance(error, Overflow) and error.size.is_open:
             raise
-        mistake = mistake_of(problem, f"the initial value of {name}", place)
+        mistake = mistake_of(error, f"the initial value of {name}", position)
         if isinstance(mistake, ModelMistake) and not mistake.remedy:
             mistake = ModelMistake(mistake.problem, f"initial= takes values of {variable_type}", mistake.position)
         raise mistake from None

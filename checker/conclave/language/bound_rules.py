@@ -1,4 +1,4 @@
-"""The rules of a model whose parameters are known."""
+"""Rules with resolved parameter types, built from the decorated methods of a bound model."""
 
 from __future__ import annotations
 
@@ -23,11 +23,11 @@ from conclave.language.types import EnumType, MapType, OptionalType, Plain, Type
 from conclave.language.weighted import Weighted
 
 MOST_INSTANCES = 1_000_000
-"""The most instances of one rule."""
+"""Maximum number of instances of one rule."""
 
 
 class Action(Enum):
-    """What a rule executes: a method of the model, or something that links do by themselves."""
+    """The effect of a rule: a method of the model, or a built-in link fault."""
 
     METHOD = "method"
     LOSE = "lose"
@@ -36,22 +36,21 @@ class Action(Enum):
 
 @dataclass(frozen=True)
 class RuleParameter:
-    """A parameter of a rule, its type, and whether its value is drawn."""
+    """A rule parameter. Its value is chosen nondeterministically, or at random if ``is_random``."""
 
     name: str
     type: Type
     drawn: bool
     probabilities: tuple[tuple[Plain, Fraction], ...] = ()
-    """The values that may be drawn, if they are not all of the type and as likely."""
+    """The distribution of a random parameter; empty if it is uniform."""
 
     def values(self) -> Iterable[Plain]:
-        """The values with which the rule has an instance."""
         return [value for value, _ in self.probabilities] or self.type.values()
 
 
 @dataclass(frozen=True)
 class Rule:
-    """A rule of a model whose parameters are known."""
+    """A guarded command of a bound model."""
 
     name: str
     kind: RuleKind
@@ -61,32 +60,32 @@ class Rule:
     function: Callable[..., Any] | None
     network: str | None
     message_names: tuple[str, str, str]
-    """For a rule on messages: what the target, the source and the message are called."""
+    """For a rule on messages, the parameter names of the target, the source and the message."""
     actor: int | None
-    """Which argument of a step is the node that takes it, or that a fault strikes; None if it is no node's step."""
+    """Index of the argument that is the acting (or faulty) node; None if the step belongs to no node."""
     doc: str
     position: Position | None
     receivers: frozenset[Plain] | None = None
-    """For a rule on messages: who takes them; None: everybody."""
+    """For a rule on messages, the processes that receive by this rule; None means all."""
     may_never_come: bool = False
-    """Whether the step takes a message off a network that forgets nothing: then nobody may count on it."""
+    """Whether the rule receives from a monotonic network, on which delivery is never guaranteed."""
     timing: Timing = Timing.LATE
     may_hang: bool = False
-    """Whether it is a step of the half of a node that may hang."""
+    """Whether the step belongs to the part of a node that can hang."""
     named: int | None = None
-    """Which argument is the first that is a node, whose step it need not be."""
+    """Index of the first argument that is a node, which need not be the actor."""
     bound: str | None = None
-    """For a fault: the parameter that says how often it may happen in a run."""
+    """For a fault, the parameter that limits its occurrences in a run."""
     is_bounded: bool = False
-    """Whether it is a fault that happens only so many times in a run."""
+    """Whether the rule is a fault with a finite budget."""
     counter: str | None = None
-    """The variable that such a fault lowers, whether or not its method does so itself."""
+    """The variable that a bounded fault decrements, whether or not its method does so itself."""
     per: Per = Per.STEP
     handler: Callable[..., Any] | None = None
-    """The method of an ``Actor`` that the rule stands for: what reports show as its source."""
+    """The ``Actor`` method that the rule wraps, which reports show as its source."""
 
     def group(self, arguments: Sequence[Argument]) -> Hashable | None:
-        """What a step has in common with those that are one with it for fairness; None if it stands alone."""
+        """Return a key shared by all steps under the same fairness constraint; None if the step has its own."""
         if self.per is Per.STEP:
             return None
         node = None if self.per is Per.RULE or self.actor is None else arguments[self.actor].value
@@ -94,7 +93,7 @@ class Rule:
 
     @property
     def about(self) -> int | None:
-        """Which argument is the node that a step is about: its actor, or the one that something is done to."""
+        """Index of the argument that is the actor, or else the node that the step affects."""
         return self.named if self.actor is None else self.actor
 
     @property
@@ -104,7 +103,7 @@ class Rule:
 
     @property
     def acts(self) -> bool:
-        """Whether a node takes the step, which it does only while it is up."""
+        """Whether a node takes the step, which requires that the node is up."""
         return self.actor is not None and self.kind is not RuleKind.FAULT
 
 
@@ -115,33 +114,33 @@ def bound_rules(
     resolve: Callable[[Domain[Any]], Type],
     model: Any,
 ) -> Iterator[Rule]:
-    """The rules of a model class, in order; first its own, then those of its links.
+    """Yield the model's own rules, then its link faults. Raise ``ModelMistake`` if a decorator does not fit.
 
-    ``names`` are the methods that are rules, ``resolve`` makes a declared type concrete. Raises ``ModelMistake`` where
-    a rule and its decorator do not fit.
+    names: the methods that are rules.
+    resolve: maps a declaration to its concrete type.
     """
     nodes = _nodes(cls) if names else []
-    found = [_method_rule(cls, name, networks, resolve, model, nodes) for name in names]
-    for rule in found:
+    rules = [_method_rule(cls, name, networks, resolve, model, nodes) for name in names]
+    for rule in rules:
         if rule.network is not None and rule.receivers is None:
-            others = [other.receivers or () for other in found if other.network == rule.network]
-            if any(others):
-                yield replace(rule, receivers=frozenset(networks[rule.network].node).difference(*others))
+            claimed = [sibling.receivers or () for sibling in rules if sibling.network == rule.network]
+            if any(claimed):
+                yield replace(rule, receivers=frozenset(networks[rule.network].node).difference(*claimed))
                 continue
         yield rule
     taken = set(names)
     for name, links in networks.items():
         if links.forgets_nothing:
-            continue  # that a message never arrives, or again, takes no step
-        for action, most in ((Action.LOSE, links.losses), (Action.DUPLICATE, links.duplicates)):
-            if most != 0:
-                plain = action.value if len(networks) == 1 else f"{action.value}_{name}"
-                title = plain if plain not in taken else f"{action.value}_message_of_{name}"
-                yield _link_rule(title, action, name, is_bounded=most != UNLIMITED)
+            continue  # Loss and duplication need no steps on a monotonic network.
+        for action, budget in ((Action.LOSE, links.losses), (Action.DUPLICATE, links.duplicates)):
+            if budget != 0:
+                short_name = action.value if len(networks) == 1 else f"{action.value}_{name}"
+                title = short_name if short_name not in taken else f"{action.value}_message_of_{name}"
+                yield _link_rule(title, action, name, is_bounded=budget != UNLIMITED)
 
 
 def rule_of_time(tick: Callable[..., Any], taken: tuple[str, ...]) -> Rule:
-    """The step by which time passes; it is nobody's. No loop puts it off, also not one of prompt steps."""
+    """Return the rule that advances time. It has no actor and is strongly fair, even against prompt steps."""
     name, doc = "tick" if "tick" not in taken else "time_passes", inspect.getdoc(tick) or ""
     names = ("", "", "")
     return Rule(
@@ -157,53 +156,53 @@ def _method_rule(
     model: Any,
     nodes: list[Domain[Any]],
 ) -> Rule:
-    found = mark_of(cls, name)
-    assert found is not None
-    mark: RuleMark = found[1]
+    marked = mark_of(cls, name)
+    assert marked is not None
+    mark: RuleMark = marked[1]
     function = getattr(cls, name)
-    place = position_of(function)
+    pos = position_of(function)
     code = function.__code__
     arguments = list(code.co_varnames[: code.co_argcount])[1:]
     if hasattr(function, "__wrapped__"):
-        raise ModelMistake(f"{name} has a decorator that changes it", "keep to the decorators of the language", place)
+        raise ModelMistake(f"{name} has a decorator that changes it", "keep to the decorators of the language", pos)
     if code.co_argcount == 0 or code.co_kwonlyargcount or code.co_flags & (inspect.CO_VARARGS | inspect.CO_VARKEYWORDS):
         raise ModelMistake(
             f"{name} is no method with plain parameters",
             f"write def {name}(self{''.join(f', {p}' for p in mark.parameters)}): ...",
-            place,
+            pos,
         )
     network, names, receivers = None, ("", "", ""), None
     if mark.network is not None:
-        network = _network_of(cls, mark.network, networks, name, place)
+        network = _network_of(cls, mark.network, networks, name, pos)
         if len(arguments) < 3:
             raise ModelMistake(
                 f"{name} takes ({', '.join(['self', *arguments])}), too little for a @receive",
                 f"take the node, the sender and the message: def {name}(self, i, sender, message)",
-                place,
+                pos,
             )
         names = (arguments[0], arguments[1], arguments[2])
         if "sender" in (names[0], names[2]) or "message" in names[:2]:
             raise ModelMistake(
                 f"{name} takes ({', '.join(['self', *names])}), but is given the receiver first, then the sender",
                 f"write def {name}(self, i, sender, message)",
-                place,
+                pos,
             )
         arguments = arguments[3:]
-        receivers = _receivers(mark, networks[network], resolve, place)
+        receivers = _receivers(mark, networks[network], resolve, pos)
     if set(arguments) != set(mark.parameters):
-        raise _unfit(mark, name, arguments, names if mark.network is not None else (), place)
+        raise _unfit(mark, name, arguments, names if mark.network is not None else (), pos)
     parameters = []
     for argument in arguments:
         declaration = mark.parameters[argument]
-        of = resolve(declaration)
-        if of.holds_queue:
+        typ = resolve(declaration)
+        if typ.holds_queue:
             remedy = "let it range over simple values, and look for the queue in the state"
-            raise ModelMistake(f"parameter {argument} of {name}: {of} holds a Fifo", remedy, place)
-        if counters_in(of):
+            raise ModelMistake(f"parameter {argument} of {name}: {typ} holds a Fifo", remedy, pos)
+        if counters_in(typ):
             remedy = "choose a node, and take its number"
-            raise ModelMistake(f"parameter {argument} of {name} is an unbounded counter", remedy, place)
-        drawn = declaration.probabilities(of, model) if isinstance(declaration, Weighted) else ()
-        parameters.append(RuleParameter(argument, of, isinstance(declaration, Uniform), drawn))
+            raise ModelMistake(f"parameter {argument} of {name} is an unbounded counter", remedy, pos)
+        distribution = declaration.probabilities(typ, model) if isinstance(declaration, Weighted) else ()
+        parameters.append(RuleParameter(argument, typ, isinstance(declaration, Uniform), distribution))
     count = 1
     for parameter in parameters:
         count *= parameter.type.size
@@ -213,29 +212,29 @@ def _method_rule(
             f"{name} has {count} instances for each state; at most {MOST_INSTANCES} are possible",
             "give its parameters smaller types"
             + (", or choose for one key at a time, in a rule of its own" if has_map else ""),
-            place,
+            pos,
         )
-    actor = 0 if mark.kind is RuleKind.RECEIVE else _actor(cls, name, mark, parameters, resolve, place, nodes)
-    may_never_come = network is not None and networks[network].forgets_nothing
+    actor = 0 if mark.kind is RuleKind.RECEIVE else _actor(cls, name, mark, parameters, resolve, pos, nodes)
+    is_optional = network is not None and networks[network].forgets_nothing
     fairness, per = _fairness(cls, mark, function, actor)
-    if may_never_come and mark.fairness is Fairness.STRONG:
+    if is_optional and mark.fairness is Fairness.STRONG:
         raise ModelMistake(
             f'{name} is fair="strong", but {network} loses, duplicates and reorders messages without bound: '
             "how often one is sent is not known there",
             "leave fair= away, or give duplicates= a number",
-            place,
+            pos,
         )
-    if may_never_come and mark.timing is Timing.PROMPT:
+    if is_optional and mark.timing is Timing.PROMPT:
         raise ModelMistake(
             f"{name} is prompt, but {network} loses, duplicates and reorders messages without bound: "
             "each may arrive again at any later time",
             "leave prompt=True away, or give duplicates= a number",
-            place,
+            pos,
         )
     return Rule(
         name,
         mark.kind,
-        Fairness.NONE if may_never_come else fairness,
+        Fairness.NONE if is_optional else fairness,
         tuple(parameters),
         Action.METHOD,
         function,
@@ -243,9 +242,9 @@ def _method_rule(
         names,
         actor,
         inspect.getdoc(function) or "",
-        place,
+        pos,
         receivers,
-        may_never_come,
+        is_optional,
         mark.timing,
         mark.may_hang,
         _first_node(nodes, mark, [p.name for p in parameters]),
@@ -254,34 +253,34 @@ def _method_rule(
 
 
 def _fairness(cls: type, mark: RuleMark, function: Callable[..., Any], actor: int | None) -> tuple[Fairness, Per]:
-    """What a rule says of fairness, or its class in place of the default. The environment keeps its own."""
-    of_nodes = (Per.NODE, Per.RULE_AND_NODE)
-    said = mark.fairness, mark.per
-    if mark.per in of_nodes and actor is None:
+    """Return the rule's fairness, or else the default of its class. Environment rules ignore that default."""
+    per_node = (Per.NODE, Per.RULE_AND_NODE)
+    stated = mark.fairness, mark.per
+    if mark.per in per_node and actor is None:
         raise ModelMistake(
             f"{function.__name__} is fair per {mark.per.value}, but is no node's step",
             f'name the node with by="i", or write fair="{mark.fairness.value} per rule"',
             position_of(function),
         )
-    if said != (Fairness.WEAK, Per.STEP) or function.__module__.startswith("conclave.language."):
-        return said
-    fairness, per = getattr(cls, FAIR, said)
+    if stated != (Fairness.WEAK, Per.STEP) or function.__module__.startswith("conclave.language."):
+        return stated
+    fairness, per = getattr(cls, FAIR, stated)
     if fairness is Fairness.NONE and mark.timing is Timing.PROMPT:
-        return said
-    return fairness, Per.RULE if per in of_nodes and actor is None else per
+        return stated
+    return fairness, Per.RULE if per in per_node and actor is None else per
 
 
 def _receivers(
-    mark: RuleMark, links: Links, resolve: Callable[[Domain[Any]], Type], place: Position
+    mark: RuleMark, links: Links, resolve: Callable[[Domain[Any]], Type], pos: Position
 ) -> frozenset[Plain] | None:
-    """Who takes messages by a rule that says so."""
+    """Return the processes that ``at=`` restricts a receiving rule to, or None without ``at=``."""
     if mark.at is None:
         return None
-    of = resolve(mark.at)
-    found = frozenset(of) if of.is_scalar else frozenset()
-    if not found or not found <= frozenset(links.node):
-        raise ModelMistake(f"at={of} is not connected to the network", "name one of the types that it connects", place)
-    return found
+    typ = resolve(mark.at)
+    receivers = frozenset(typ) if typ.is_scalar else frozenset()
+    if not receivers or not receivers <= frozenset(links.node):
+        raise ModelMistake(f"at={typ} is not connected to the network", "name one of the types that it connects", pos)
+    return receivers
 
 
 def _actor(
@@ -290,72 +289,68 @@ def _actor(
     mark: RuleMark,
     parameters: list[RuleParameter],
     resolve: Callable[[Domain[Any]], Type],
-    place: Position,
+    pos: Position,
     nodes: list[Domain[Any]],
 ) -> int | None:
-    """Which parameter is the node whose step it is. Raises ``ModelMistake`` where that matters and cannot be told."""
+    """Return the index of the acting node's parameter; raise ``ModelMistake`` if it matters and is ambiguous."""
     names = [parameter.name for parameter in parameters]
     if mark.by is not FIRST_NODE:
         return None if mark.by is None else names.index(str(mark.by))
-    found = _first_node(nodes, mark, names)
+    first = _first_node(nodes, mark, names)
     if mark.kind is RuleKind.RULE and hasattr(cls, "is_alive"):
         kinds = [_kind(resolve(node)) for node in nodes]
-        for parameter in parameters[:found]:
-            if (not kinds or _kind(parameter.type) in kinds) and not (parameter.drawn and found is not None):
+        for parameter in parameters[:first]:
+            if (not kinds or _kind(parameter.type) in kinds) and not (parameter.drawn and first is not None):
                 declared = ", ".join(f"{p}=..." for p in names)
                 raise ModelMistake(
                     f"{name} does not say whose step it is: {parameter.name} may be a node, which takes no steps "
                     "while it is down, or something else",
                     f'write @rule({declared}, by="{parameter.name}"), or by=None if it is no node\'s step',
-                    place,
+                    pos,
                 )
-    return found
+    return first
 
 
 def _first_node(nodes: list[Domain[Any]], mark: RuleMark, names: list[str]) -> int | None:
-    """Which parameter is the first that ranges over those who may take a step."""
     return next((k for k, p in enumerate(names) if any(is_same(mark.parameters[p], node) for node in nodes)), None)
 
 
 def _nodes(cls: type) -> list[Domain[Any]]:
-    """Who may take a step: ``Node``, the parties, and the ends of networks."""
-    found = []
+    """Return the domains whose members can take steps: ``Node``, the parties, and the endpoints of networks."""
+    domains = []
     for base in cls.__mro__:
-        found += [declared(value) for name, value in vars(base).items() if name == "Node"]
-        found += [value for value in vars(base).values() if isinstance(value, Parties)]
-        found += [of for value in vars(base).values() if isinstance(value, Network) for of in value.ends]
-    return found
+        domains += [declared(value) for name, value in vars(base).items() if name == "Node"]
+        domains += [value for value in vars(base).values() if isinstance(value, Parties)]
+        domains += [end for value in vars(base).values() if isinstance(value, Network) for end in value.ends]
+    return domains
 
 
-def _kind(of: Type) -> object:
-    """What values of two types must have in common so that some may be the same: an enum, or being numbers."""
-    of = of.of if isinstance(of, OptionalType) else of
-    return of if isinstance(of, EnumType) else type(of)
+def _kind(typ: Type) -> object:
+    """Return a key that is equal for two types if their values may overlap."""
+    typ = typ.of if isinstance(typ, OptionalType) else typ
+    return typ if isinstance(typ, EnumType) else type(typ)
 
 
-def _unfit(mark: RuleMark, name: str, arguments: list[str], message: tuple[str, ...], place: Position) -> ModelMistake:
-    """The decorator and the method name different parameters."""
+def _unfit(mark: RuleMark, name: str, arguments: list[str], message: tuple[str, ...], pos: Position) -> ModelMistake:
     start = "net" if mark.network is not None else ""
     declared = ", ".join(part for part in (start, *(f"{p}=..." for p in arguments)) if part)
     extra = [p for p in mark.parameters if p not in arguments]
-    lacking = [a for a in arguments if a not in mark.parameters]
-    wrong = []
-    if lacking:
-        wrong.append(f"its decorator gives no type for {', '.join(lacking)}")
+    missing = [a for a in arguments if a not in mark.parameters]
+    problems = []
+    if missing:
+        problems.append(f"its decorator gives no type for {', '.join(missing)}")
     if extra:
-        wrong.append(f"its decorator declares {', '.join(extra)}, which it does not take")
+        problems.append(f"its decorator declares {', '.join(extra)}, which it does not take")
     takes = ", ".join(["self", *message, *arguments])
     return ModelMistake(
-        f"{name} takes ({takes}), but {' and '.join(wrong)}",
+        f"{name} takes ({takes}), but {' and '.join(problems)}",
         f"declare each parameter once: @{mark.kind.value}{f'({declared})' if declared else ''}",
-        place,
+        pos,
     )
 
 
-def _network_of(
-    cls: type, declared: Network[Any, Any], networks: Mapping[str, Links], rule: str, place: Position
-) -> str:
-    """The variable that a ``@receive(net)`` means: also where a subclass declares ``net`` anew."""
+def _network_of(cls: type, declared: Network[Any, Any], networks: Mapping[str, Links], rule: str, pos: Position) -> str:
+    """Return the variable that ``@receive(net)`` refers to, even if a subclass redeclares ``net``."""
     for base in cls.__mro__:
         for name, value in vars(base).items():
             if value is declared and name in networks:
@@ -363,12 +358,11 @@ def _network_of(
     raise ModelMistake(
         f"{rule} receives from a network that is no variable of the model",
         "declare net = Network(...) in the class and write @receive(net)",
-        place,
+        pos,
     )
 
 
 def _link_rule(title: str, action: Action, network: str, *, is_bounded: bool) -> Rule:
-    """What the links of a network do by themselves."""
     doc = f"The network loses a message of {network}."
     if action is Action.DUPLICATE:
         doc = f"The network delivers a message of {network} once more."

@@ -1,4 +1,4 @@
-"""``Clocks``: nodes that stand still for a while, and clocks that run fast or slow. A mix-in on top of ``Crashes``."""
+"""``Clocks``: a mix-in on top of ``Crashes`` that adds process pauses, partial hangs and clock drift."""
 
 from __future__ import annotations
 
@@ -18,14 +18,13 @@ F = TypeVar("F", bound=Callable[..., Any])
 
 
 def _fault_of_clocks(**parameters: Any) -> Callable[[F], F]:
-    """As ``@fault``, for a step by which time passes."""
-    domains = {name: declared(of) for name, of in parameters.items()}
+    """Like ``@fault``, for a step that advances time."""
+    domains = {name: declared(domain) for name, domain in parameters.items()}
     mark = RuleMark(RuleKind.FAULT, Fairness.NONE, domains, timing=Timing.TICK)
     return lambda function: put_mark(function, MARK, mark)
 
 
 def _pauses_left(model: Clocks) -> int:
-    """How many pauses are possible; where they would change nothing, whoever asks for them is told so."""
     if model.pauses and not (model._timers and any(rule.timing is Timing.PROMPT for rule in model.rules)):
         raise UsageError(
             f"pauses have no effect on {type(model).__name__}: they delay only steps with prompt=True in "
@@ -35,9 +34,8 @@ def _pauses_left(model: Clocks) -> int:
 
 
 def _hangs_left(model: Clocks) -> int:
-    """How often half of a node may hang; where no half can, whoever asks for it is told so."""
-    is_own = type(model).hang is not Clocks.hang  # a model may say itself what hangs
-    if model.__has_hangs__ and model.hangs and not is_own and not any(rule.may_hang for rule in model.rules):
+    is_overridden = type(model).hang is not Clocks.hang  # An override defines for itself what hangs.
+    if model.__has_hangs__ and model.hangs and not is_overridden and not any(rule.may_hang for rule in model.rules):
         raise UsageError(
             f"hangs have no effect on {type(model).__name__}: mark the steps of the half that may hang with "
             "@rule(i=Node, may_hang=True)"
@@ -46,7 +44,6 @@ def _hangs_left(model: Clocks) -> int:
 
 
 def _drift_left(model: Clocks) -> int:
-    """How much drift is possible; where there is nothing to drift, whoever asks for it is told so."""
     if model.drift and not any(timer.clock is not None for timer in model._timers):
         raise UsageError(
             f"drift has no effect on {type(model).__name__}: none of its timers runs on a node's own "
@@ -56,12 +53,14 @@ def _drift_left(model: Clocks) -> int:
 
 
 class Clocks(Crashes):
-    """Paused nodes and clocks that drift, as often as the parameters allow in one run.
+    """Paused nodes and drifting clocks, limited per run by the parameters.
 
-    With ``pauses`` a node that is up stands still between two of its steps: it holds back no time, its timers run on,
-    and what is sent to it waits. It goes on sooner or later, and does not know. With ``hangs``, this happens to half of
-    a node: to its steps with ``may_hang=True``. With ``drift``, clocks of nodes count
-    a tick too many or miss one, so many in all. At zero, all this costs neither bits nor rules.
+    pauses: a live node is suspended between two of its steps. It does not block time, its timers keep running, and
+        messages to it wait. It eventually resumes, unaware of the pause.
+    hangs: the same, but only for the node's steps that have ``may_hang=True``.
+    drift: the total number of ticks that the clocks of the nodes gain or miss.
+
+    A parameter that is zero adds no state bits and no rules.
     """
 
     __has_hangs__ = added("hangs", "hung", "hangs_left", "is_hung", "hang", "stop_hanging", keyword="may_hang")
@@ -78,11 +77,11 @@ class Clocks(Crashes):
     drift_left = Var(Range(lambda m: max(m.drift, 0) + 1), initial=_drift_left)
 
     def is_paused(self, i: int) -> bool:
-        """Whether node ``i`` stands still."""
+        """Return whether node ``i`` is paused."""
         return i in self.Node and self.paused[i]
 
     def is_hung(self, i: int) -> bool:
-        """Whether the half of node ``i`` hangs that takes the steps with ``may_hang=True``."""
+        """Return whether the steps of node ``i`` that have ``may_hang=True`` are suspended."""
         return i in self.Node and self.hung[i]
 
     @fault(i=Crashes.Node)
@@ -142,11 +141,11 @@ class Clocks(Crashes):
                 count_down(self, i)
 
     def drifted(self) -> int:
-        """Ticks that clocks have gained or lost so far, unless they may drift without bound."""
+        """Return the number of ticks that clocks have gained or lost so far; 0 if drift is unlimited."""
         return max(self.drift, 0) - self.drift_left
 
     def spend_drift(self, ticks: int) -> None:
-        """Disable the step where clocks may not drift so much any more."""
+        """Deduct ``ticks`` from the drift budget, or disable the step if too little is left."""
         when(self.drift != 0)
         if self.drift != UNLIMITED:
             when(self.drift_left >= ticks)

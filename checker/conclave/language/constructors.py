@@ -1,4 +1,4 @@
-"""What to declare in place of an ``__init__`` that sets variables."""
+"""Suggests declarations to replace an ``__init__`` that assigns to variables, which models must not have."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ _IN_GENERAL = "declare variables in the body of the class: x = Var(Range(8), ini
 
 
 def in_place_of(method: Any, cls: type) -> str:
-    """The edit that replaces a constructor: exactly, if it only assigns to variables and to elements of maps."""
+    """Describe how to replace a constructor. The advice is exact if it only assigns to variables and map elements."""
     try:
         (tree,) = ast.parse(textwrap.dedent(inspect.getsource(method))).body
     except (OSError, TypeError, SyntaxError, ValueError):
@@ -44,18 +44,18 @@ def in_place_of(method: Any, cls: type) -> str:
 
 
 def _with_elements(declared: Any, elements: list[str]) -> str | None:
-    """An expression for a map that starts as declared, but for some elements; None where none is simple."""
+    """Return source code for the declared map with ``elements`` overridden; None if there is no simple form."""
     if not isinstance(declared, domains.Map) or declared.initial is not None or declared.domain.name is None:
         return None
-    of = declared.of
-    if of is domains.Bool or of is domains.Integer:
-        first = "False" if of is domains.Bool else "0"
-    elif isinstance(of, domains.Range) and isinstance(of.low, int):
-        first = str(of.low)
-    elif isinstance(of, domains._EnumClass):
-        first = f"{of.of.__name__}.{next(iter(of.of)).name}"
-    elif isinstance(of, domains._OptionalOf):
-        first = "None"
+    element = declared.of
+    if element is domains.Bool or element is domains.Integer:
+        default = "False" if element is domains.Bool else "0"
+    elif isinstance(element, domains.Range) and isinstance(element.low, int):
+        default = str(element.low)
+    elif isinstance(element, domains._EnumClass):
+        default = f"{element.of.__name__}.{next(iter(element.of)).name}"
+    elif isinstance(element, domains._OptionalOf):
+        default = "None"
     else:
         return None
-    return f"dict.fromkeys(self.{declared.domain.name}, {first}) | {{{', '.join(elements)}}}"
+    return f"dict.fromkeys(self.{declared.domain.name}, {default}) | {{{', '.join(elements)}}}"

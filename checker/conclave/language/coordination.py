@@ -1,4 +1,4 @@
-"""``Coordination``: a service to build elections on, as ZooKeeper, etcd, Consul and the Kubernetes API offer it."""
+"""``Coordination``: a coordination service in the style of ZooKeeper, etcd, Consul and the Kubernetes API."""
 
 from __future__ import annotations
 
@@ -18,13 +18,13 @@ from conclave.language.timers import Timer
 from conclave.language.types import Type
 
 FILES = Size("files for each client")
-"""How much room there is for files. It is one for each client, until a run needs more."""
+"""Open size: files per client. It is 1 until a run needs more."""
 
-_EACH: Any = Expression(lambda known: known.get(SIZES, {}).get(FILES.name, 1), "files for each client")
+_EACH: Any = Expression(lambda values: values.get(SIZES, {}).get(FILES.name, 1), "files for each client")
 
 
 class _Files(Fifo[int]):
-    """The queue of files, whose size is open in a model that may create them otherwise than a shipped one."""
+    """The queue of files. Its capacity is an open size in user models that call ``create``."""
 
     def resolve(self, known: Mapping[str, Any], model: Any) -> Type:
         cls = type(model)
@@ -34,24 +34,24 @@ class _Files(Fifo[int]):
 
 
 class Coordination(Election):
-    """Nodes are clients of a service that has sessions, numbered files, watches and a record that is compared and set.
+    """Nodes are clients of a service with sessions, sequential files, watches and a compare-and-set record.
 
-    Derive an election from it. A step of a client is a rule that asks ``self.can_call(i)`` and then calls one of these:
+    Derive an election from this class. A client's step is a rule that checks ``self.can_call(i)``, then calls one of:
 
-    * ``create(i)`` creates the client's file, which the service numbers and deletes when the session ends.
-      ``position(i)`` is its place among all files in the order of their numbers, or None; ``delete(i)`` deletes it.
-      A client that calls ``create`` again has several files, and these two are about its oldest. ``positions(i)`` are
-      the places of all of them, ``newest(i)`` is that of the last one, and ``delete_at(place)`` deletes any file.
-    * ``note(i, place)`` remembers the file at a place, and ``watch(i)`` asks to be told when it is deleted: False if it
-      is gone already. ``on_event(i)`` is called once.
-    * ``read(i)`` gives the holder in the record, ``compare_and_set(i, holder)`` writes another one unless the record
-      has been written since the client read it, and ``write(holder)`` does so in any case.
+    * ``create(i)`` creates a file, which the service numbers, and deletes when the session ends. ``position(i)`` is the
+      rank of the client's oldest file among all files, or None, and ``delete(i)`` deletes that file. If a client has
+      several files, ``positions(i)`` gives all their ranks and ``newest(i)`` the last. ``delete_at(place)`` deletes any
+      file.
+    * ``note(i, place)`` remembers the file at a rank, and ``watch(i)`` subscribes to its deletion, or returns False if
+      it is already deleted. ``on_event(i)`` is called once.
+    * ``read(i)`` returns the holder in the record. ``compare_and_set(i, holder)`` replaces it unless the record was
+      written since the client read it, and ``write(holder)`` replaces it unconditionally.
 
-    A client that loses its connection (``cuts``) keeps its session if it comes back within ``session_timeout`` ticks.
-    The service and the client count them on clocks of their own. ``holds_session(i)`` says whether a client may believe
-    that its session goes on. Override ``on_lost``, ``on_back`` and ``on_expired`` for what a client does then.
+    A client that loses its connection (``cuts``) keeps its session if it reconnects within ``session_timeout`` ticks,
+    which the service and the client count on separate clocks. ``holds_session(i)`` is whether the client may assume
+    that its session is alive. Override ``on_lost``, ``on_back`` and ``on_expired`` to react to these events.
 
-    The service itself does not fail: it stands for a replicated one that has a majority.
+    The service itself never fails: it represents a replicated service that has a majority.
     """
 
     claims: ClassVar[tuple[str, ...] | AllBut] = all_but("recovery")  # leaders may come and go
@@ -65,46 +65,46 @@ class Coordination(Election):
     Place = Range(Election.n * _EACH)
     __Each__ = Range(_EACH)
 
-    files: Fifo[int] = _Files(Election.Node, capacity=Election.n * _EACH)  # whose they are, the oldest first
-    noted = Map(Election.Node, Optional(Place))  # the file that a client remembers; None if it is gone
+    files: Fifo[int] = _Files(Election.Node, capacity=Election.n * _EACH)  # the owner of each file, oldest first
+    noted = Map(Election.Node, Optional(Place))  # the file that a client remembers; None once it is deleted
     watches = Map(Election.Node, Bool)
     has_event = Map(Election.Node, Bool)  # in transit to the client
     holder = Var(Optional(Election.Node))
-    has_read = Map(Election.Node, Bool)  # the record, and nobody has written it since
+    has_read = Map(Election.Node, Bool)  # the client has read the latest write of the record
     delay = Timer(most=lambda m: max(m.lock_delay, 1))
 
     is_connected = Map(Election.Node, Bool, initial=True)
-    has_session = Map(Election.Node, Bool, initial=True)  # as the service knows
-    expects_session = Map(Election.Node, Bool, initial=True)  # as the client believes
+    has_session = Map(Election.Node, Bool, initial=True)  # the service's view
+    expects_session = Map(Election.Node, Bool, initial=True)  # the client's view
     cuts_left = Var(Range(lambda m: max(m.cuts, 0) + 1), initial=lambda m: max(m.cuts, 0))
     session_left = Timer(Session, most=session_timeout)  # on the clock of the service
-    patience = Timer(Election.Node, most=session_timeout)  # on that of the client
+    patience = Timer(Election.Node, most=session_timeout)  # on the clock of the client
 
     @property
     def __more_room__(self) -> NoReturn:
-        """As the message of an assertion: engines see a step that fails, and its replay asks for more room."""
+        """Assertion message that raises ``Overflow``: replaying the failed step then requests a larger size."""
         raise Overflow("a client has more files than there is room for", FILES, len(self.__Each__) + 1)
 
-    # What a client calls.
+    # The client API.
 
     def can_call(self, i: int) -> bool:
-        """Whether the service answers a client."""
+        """Return whether client ``i`` can reach the service."""
         return self.is_connected[i]
 
     def create(self, i: int) -> None:
-        """Create a file of the client."""
+        """Create a file owned by client ``i``."""
         assert len(self.files) in self.Place, self.__more_room__
         self.files.append(i)
 
     def position(self, i: int) -> int | None:
-        """The place of the client's oldest file, or None."""
+        """Return the rank of the client's oldest file, or None."""
         for place in self.Place:
             if place < len(self.files) and self.files[place] == i:
                 return place
         return None
 
     def delete(self, i: int) -> None:
-        """Delete the client's oldest file, if it has one. Clients that watch it are told."""
+        """Delete the client's oldest file, if any, and notify its watchers."""
         place = self.position(i)
         if place is not None:
             self.__delete_at__(place)
@@ -114,19 +114,19 @@ class Coordination(Election):
     __has_delete_at__ = added("delete_at")
 
     def positions(self, i: int) -> set[int]:
-        """The places of all files of the client."""
+        """Return the ranks of all files of the client."""
         return {place for place in self.Place if place < len(self.files) and self.files[place] == i}
 
     def newest(self, i: int) -> int | None:
-        """The place of the file that the client has created last of those that exist, or None."""
-        found = None
+        """Return the rank of the client's newest existing file, or None."""
+        last = None
         for place in self.Place:
             if place < len(self.files) and self.files[place] == i:
-                found = place
-        return found
+                last = place
+        return last
 
     def delete_at(self, place: int) -> None:
-        """Delete the file at a place. Clients that watch it are told."""
+        """Delete the file at rank ``place``, and notify its watchers."""
         self.__delete_at__(place)
 
     def __delete_at__(self, place: int) -> None:
@@ -142,21 +142,21 @@ class Coordination(Election):
                     self.noted[j] = noted - 1
 
     def note(self, i: int, place: int) -> None:
-        """Remember the name of a file."""
+        """Remember the file at rank ``place``."""
         self.noted[i] = place
 
     def watch(self, i: int) -> bool:
-        """Ask to be told when the remembered file is deleted; whether it still exists."""
+        """Subscribe to the deletion of the remembered file, and return whether it still exists."""
         self.watches[i] = self.noted[i] is not None
         return self.watches[i]
 
     def read(self, i: int) -> int | None:
-        """The holder in the record."""
+        """Return the holder in the record."""
         self.has_read[i] = True
         return self.holder
 
     def compare_and_set(self, i: int, holder: int | None) -> bool:
-        """Write the record unless it was written since the client read it; whether that was done."""
+        """Write the record unless it was written since the client read it. Return whether the write succeeded."""
         if not self.has_read[i] or self.delay > 0:
             return False
         self.write(holder)
@@ -169,24 +169,24 @@ class Coordination(Election):
             self.has_read[j] = False
 
     def holds_session(self, i: int) -> bool:
-        """Whether a client may believe that its session goes on."""
+        """Return whether the client may assume that its session is alive."""
         return self.expects_session[i] and (self.is_connected[i] or self.patience[i] > 0)
 
-    # What a client is told: override these.
+    # Callbacks for subclasses to override.
 
     def on_event(self, i: int) -> None:
-        """The file that it watched is deleted."""
+        """Called when the file that the client watches is deleted."""
 
     def on_lost(self, i: int) -> None:
-        """Its connection is lost; the session may go on."""
+        """Called when the client loses its connection; the session may survive."""
 
     def on_back(self, i: int) -> None:
-        """It is connected again, in the same session."""
+        """Called when the client reconnects within the same session."""
 
     def on_expired(self, i: int) -> None:
-        """Its session has ended, or may have."""
+        """Called when the client's session has ended, or may have ended."""
 
-    # What happens.
+    # Steps of the environment.
 
     @rule(i=Election.Node)
     def event(self, i: int) -> None:
@@ -214,10 +214,10 @@ class Coordination(Election):
         self.end_session(i)
 
     def end_session(self, i: int) -> None:
-        """The service deletes what belongs to a session."""
+        """Delete the files of the client's session, and release the record if the client holds it."""
         self.has_session[i] = False
         self.delete(i)
-        if 1 in self.__Each__:  # there is room for more than one
+        if 1 in self.__Each__:  # a client can have several files
             for _ in range(1, len(self.__Each__)):
                 self.delete(i)
         assert self.position(i) is None, self.__more_room__
@@ -253,7 +253,7 @@ class Coordination(Election):
             self.has_event[i] = False
 
     def __on_crash__(self, i: int) -> None:
-        """A client that is down has lost its connection, and comes back with a new session."""
+        """Disconnect a crashed client; it restarts with a new session."""
         self.is_connected[i] = False
         self.session_left[i] = self.session_timeout
         self.patience[i] = 0
@@ -261,5 +261,5 @@ class Coordination(Election):
         self.on_expired(i)
 
     def announces(self) -> bool:
-        """A leader tells nobody but the service."""
+        """Return False: a leader informs only the service."""
         return False

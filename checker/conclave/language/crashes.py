@@ -1,4 +1,4 @@
-"""``Crashes``: nodes that go down and come back. A mix-in for any model whose steps are taken by nodes."""
+"""``Crashes``: a mix-in that adds crashes and restarts to any model whose steps are taken by nodes."""
 
 from __future__ import annotations
 
@@ -9,15 +9,14 @@ from conclave.language.rules import fault, when
 
 
 class Crashes(Model):
-    """``n`` nodes, each of which may crash and restart, so often as the parameters allow in one run.
+    """``n`` nodes that can crash and restart, as often per run as the parameters allow.
 
-    A node that is down takes no steps: no ``@receive``, and none of the rules whose step is its own (see ``rule``).
-    What is on its way to it when it goes down, and what is sent to it while it is down, is lost; what it sent
-    before still arrives. Crash-stop is ``restarts=0``, crash-recovery anything else.
+    A crashed node takes no steps: neither ``@receive`` nor any rule that it is the actor of (see ``rule``). Messages in
+    transit to it, and those sent while it is down, are lost; messages that it sent earlier still arrive. ``restarts=0``
+    gives crash-stop, any other value crash-recovery.
 
-    ``forget`` says what a crash costs the node (volatile memory); what it leaves alone survives (stable storage).
-    ``wake`` says what the node does first when it comes back. With ``crashes=0`` all this costs neither bits nor
-    rules.
+    ``forget`` resets a node's volatile state; all other variables are stable storage. ``wake`` is the node's first
+    action after a restart. With ``crashes=0``, the mix-in adds no state bits and no rules.
     """
 
     n = Param(3, "nodes", least=1)
@@ -30,18 +29,18 @@ class Crashes(Model):
     restarts_left = Var(Range(lambda m: max(m.restarts, 0) + 1), initial=lambda m: max(m.restarts, 0))
 
     def is_alive(self, i: int) -> bool:
-        """Whether node ``i`` is up."""
+        """Return whether node ``i`` is up."""
         return self.alive[i]
 
     def never_returns(self, i: int) -> bool:
-        """Whether node ``i`` is down for good."""
+        """Return whether node ``i`` is permanently down."""
         return not self.alive[i] and self.restarts != UNLIMITED and self.restarts_left == 0
 
     def forget(self, i: int) -> None:
-        """What ``i`` loses in a crash: override it to bring volatile variables to their first values."""
+        """Called when node ``i`` crashes. Override it to reset the volatile variables."""
 
     def wake(self, i: int) -> None:
-        """What ``i`` does first after a restart, as part of that step: override it, e.g. to start an election."""
+        """Called as part of the step that restarts node ``i``. Override it, for example, to start an election."""
 
     @fault(i=Node)
     def crash(self, i: int) -> None:
@@ -56,7 +55,7 @@ class Crashes(Model):
         self.forget(i)
 
     def __on_crash__(self, i: int) -> None:
-        """What the environment itself does when ``i`` has gone down; ``forget`` belongs to the model alone."""
+        """Crash hook for the environment classes; ``forget`` is reserved for the model."""
 
     @fault(i=Node)
     def restart(self, i: int) -> None:

@@ -1,4 +1,4 @@
-"""Concrete types for data as Python declares it: strings of a ``Literal``, classes of records, and unions of these."""
+"""Concrete types for Python's own data declarations: ``Literal`` strings, record classes, and unions of records."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from conclave.language.types import Leaf, Plain, RecordType, ScalarLeaf, ScalarT
 
 @dataclass(frozen=True)
 class LiteralType(ScalarType):
-    """Some strings, in the order in which they are listed."""
+    """A finite set of strings, in declaration order."""
 
     strings: tuple[str, ...]
 
@@ -39,83 +39,81 @@ class LiteralType(ScalarType):
 
 
 def is_record_class(cls: Any) -> bool:
-    """Whether something is a dataclass or the class of a named tuple."""
     is_class = isinstance(cls, type)
     return is_class and (dataclasses.is_dataclass(cls) or (issubclass(cls, tuple) and hasattr(cls, "_fields")))
 
 
 def field_names(cls: Any) -> tuple[str, ...]:
-    """The fields of such a class, in order."""
-    return tuple(cls._fields if issubclass(cls, tuple) else (one.name for one in dataclasses.fields(cls)))
+    return tuple(cls._fields if issubclass(cls, tuple) else (field.name for field in dataclasses.fields(cls)))
 
 
 def field_defaults(cls: Any) -> dict[str, Any]:
-    """The fields of such a class that have defaults, with these."""
     if issubclass(cls, tuple):
         return dict(getattr(cls, "_field_defaults", {}))
     fields, missing = dataclasses.fields(cls), dataclasses.MISSING
-    given = {one.name: one.default for one in fields if one.default is not missing}
-    return given | {one.name: one.default_factory() for one in fields if callable(one.default_factory)}
+    defaults = {field.name: field.default for field in fields if field.default is not missing}
+    return defaults | {field.name: field.default_factory() for field in fields if callable(field.default_factory)}
 
 
 def is_frozen(cls: Any) -> bool:
-    """Whether the instances of such a class never change."""
     return issubclass(cls, tuple) or bool(cls.__dataclass_params__.frozen)
 
 
 BUILT_IN = (int, str, float, tuple, list, set, frozenset, dict)
-"""The classes of Python whose operations the compiler implements."""
+"""The Python classes whose operations the compiler implements."""
 
 _GENERATED = ("<string>", collections.__file__, dataclasses.__file__)
-"""The files of the methods that ``dataclass`` and ``namedtuple`` add to a class."""
+"""File names of the methods that ``dataclass`` and ``namedtuple`` generate."""
 
 _TUPLE_FIELD = type(vars(collections.namedtuple("Pair", "first"))["first"])
 
 
 def own_attributes(cls: Any) -> frozenset[str]:
-    """The attributes of a class, except those of built-in classes, of ``Enum``, and the generated ones of records."""
+    """Return the attributes of ``cls``, except generated ones and those of built-in classes and ``Enum``."""
     return _own_attributes(cls)
 
 
 @lru_cache(maxsize=1024)
 def _own_attributes(cls: type) -> frozenset[str]:
-    is_own: dict[str, bool] = {}
+    is_user_defined: dict[str, bool] = {}
     for base in reversed(cls.__mro__):
         is_record = "_fields" in vars(base) or "__dataclass_fields__" in vars(base)
         for name, value in vars(base).items():
             code = getattr(getattr(value, "__func__", value), "__code__", None)
             is_generated = is_record and getattr(code, "co_filename", None) in _GENERATED
-            is_own[name] = base not in (object, Enum, *BUILT_IN) and not is_generated
-    return frozenset(name for name in is_own if is_own[name])
+            is_user_defined[name] = base not in (object, Enum, *BUILT_IN) and not is_generated
+    return frozenset(name for name in is_user_defined if is_user_defined[name])
 
 
 @lru_cache(maxsize=1024)
 def beyond_fields(cls: Any) -> str | None:
-    """What makes the instances of such a class more than their fields; None if nothing does."""
+    """Name the feature that makes a record class more than plain data, or return None if there is none."""
     is_tuple = issubclass(cls, tuple)
     names = ["__post_init__", "__init__", "__eq__", "__lt__", "__bool__", "__len__", "__getattr__", "__getattribute__"]
     names += ["__class__", *([] if is_tuple else ["__new__"]), *([] if is_frozen(cls) else ["__setattr__"])]
-    own = _own_attributes.__wrapped__(cls)  # not cached: the file that declares the class may still add methods
+    defined = _own_attributes.__wrapped__(cls)  # not cached: the file that declares the class may still add methods
     for name in names:
-        if name in own:
+        if name in defined:
             return name
     if type(cls).__call__ is not type.__call__:
         return f"the metaclass {type(cls).__name__}"
     for name in field_names(cls):
-        kind = type(inspect.getattr_static(cls, name, None))
-        if kind is not _TUPLE_FIELD and (is_tuple or (hasattr(kind, "__set__") and kind is not MemberDescriptorType)):
+        attr_type = type(inspect.getattr_static(cls, name, None))
+        if attr_type is not _TUPLE_FIELD and (
+            is_tuple or (hasattr(attr_type, "__set__") and attr_type is not MemberDescriptorType)
+        ):
             return f"an attribute that hides the field {name}"
     if is_tuple:
         return None
     for option in ("eq", "init"):
         if not getattr(cls.__dataclass_params__, option):
             return f"{option}=False"
-    return next((f"options for {one.name}" for one in dataclasses.fields(cls) if not (one.init and one.compare)), None)
+    return next((f"options for {f.name}" for f in dataclasses.fields(cls) if not (f.init and f.compare)), None)
 
 
 @dataclass(frozen=True)
 class ClassType(RecordType):
-    """A record whose values rules see as instances of a class: a dataclass, a named tuple, or ``tuple`` itself."""
+    """A record that rules see as an instance of a class: a dataclass, a named tuple, or ``tuple`` itself."""
 
     cls: type
 
@@ -126,7 +124,7 @@ class ClassType(RecordType):
 
     def show(self, value: Plain) -> str:
         if self.cls is tuple:
-            return f"({', '.join(of.show(part) for of, part in zip(self.types, value, strict=True))})"
+            return f"({', '.join(field_type.show(part) for field_type, part in zip(self.types, value, strict=True))})"
         return self.cls.__name__ + super().show(value)
 
     def __str__(self) -> str:
@@ -135,29 +133,28 @@ class ClassType(RecordType):
 
 @dataclass(frozen=True)
 class UnionType(RecordType):
-    """A value of one of several classes, as a record: the name of the class, then the fields of all classes.
+    """A tagged union of classes, stored as one record: the class name, then the fields of all variants.
 
-    places: for each variant, where its fields are. The fields that it lacks hold their first values.
+    ``field_indices`` gives the positions of each variant's fields. Fields of other variants hold their first values.
     """
 
     variants: tuple[ClassType, ...]
     places: tuple[tuple[int, ...], ...]
 
     def variant(self, value: Plain) -> tuple[ClassType, Plain]:
-        """The type of the class that a value is of, and the value in that type."""
+        """Return the variant that ``value`` belongs to, and the value in the variant's own type."""
         k = self.types[0].index(value[0])
-        return self.variants[k], tuple(value[place] for place in self.places[k])
+        return self.variants[k], tuple(value[index] for index in self.places[k])
 
     def of_variant(self, k: int, value: Plain) -> Plain:
-        """The value for one of the type of variant ``k``."""
-        parts = [self.types[0].at(k), *(of.first for of in self.types[1:])]
-        for place, part in zip(self.places[k], value, strict=True):
-            parts[place] = part
+        parts = [self.types[0].at(k), *(field_type.first for field_type in self.types[1:])]
+        for index, part in zip(self.places[k], value, strict=True):
+            parts[index] = part
         return tuple(parts)
 
     @cached_property
     def size(self) -> int:
-        return sum(one.size for one in self.variants)
+        return sum(variant.size for variant in self.variants)
 
     @property
     def first(self) -> Plain:
@@ -166,40 +163,40 @@ class UnionType(RecordType):
     def contains(self, value: Plain) -> bool:
         if not super().contains(value):
             return False
-        of, own = self.variant(value)
-        return of.contains(own) and self.of_variant(self.variants.index(of), own) == value
+        variant, payload = self.variant(value)
+        return variant.contains(payload) and self.of_variant(self.variants.index(variant), payload) == value
 
     def values(self) -> Iterator[Plain]:
-        return (self.of_variant(k, value) for k, one in enumerate(self.variants) for value in one.values())
+        return (self.of_variant(k, value) for k, variant in enumerate(self.variants) for value in variant.values())
 
     def index(self, value: Plain) -> int:
-        of, own = self.variant(value)
-        return sum(one.size for one in self.variants[: self.variants.index(of)]) + of.index(own)
+        variant, payload = self.variant(value)
+        return sum(earlier.size for earlier in self.variants[: self.variants.index(variant)]) + variant.index(payload)
 
     def at(self, index: int) -> Plain:
-        for k, one in enumerate(self.variants):
-            if index < one.size:
-                return self.of_variant(k, one.at(index))
-            index -= one.size
+        for k, variant in enumerate(self.variants):
+            if index < variant.size:
+                return self.of_variant(k, variant.at(index))
+            index -= variant.size
         raise IndexError(index)
 
     def show(self, value: Plain) -> str:
-        of, own = self.variant(value)
-        return of.show(own)
+        variant, payload = self.variant(value)
+        return variant.show(payload)
 
     def __str__(self) -> str:
         return " | ".join(map(str, self.variants))
 
 
-def has_union(of: Type) -> bool:
-    """Whether a union occurs in a type: then not every combination of its fields is a value."""
-    parts = of.types if isinstance(of, RecordType) else [getattr(of, "of", None)]
-    return isinstance(of, UnionType) or any(has_union(part) for part in parts if isinstance(part, Type))
+def has_union(value_type: Type) -> bool:
+    """Return whether a type contains a union, in which case not every combination of fields is a value."""
+    parts = value_type.types if isinstance(value_type, RecordType) else [getattr(value_type, "of", None)]
+    return isinstance(value_type, UnionType) or any(has_union(part) for part in parts if isinstance(part, Type))
 
 
 @dataclass(frozen=True)
 class WideSetType(SetType):
-    """A set with too many possible elements for one mask: a leaf for each, whether it is in."""
+    """A set whose universe is too large for one bit mask. It has one Boolean leaf per possible element."""
 
     @property
     def width(self) -> int:

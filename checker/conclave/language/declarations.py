@@ -1,4 +1,4 @@
-"""What the body of a model's class declares: parameters, types, variables, parties, rules and properties."""
+"""Collects the declarations in a model class: parameters, types, variables, parties, rules and properties."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ _OVERRIDABLE = ("check_parameters", "check_environment", "forget_party", "wake_p
 
 
 class Declarations:
-    """The declarations of a model's class and its bases, in their order. They do not depend on parameter values."""
+    """The declarations of a model class and its bases, in order. They do not depend on parameter values."""
 
     declared_parameters: ClassVar[dict[str, Parameter]] = {}
     declared_variables: ClassVar[dict[str, Domain[Any]]] = {}
@@ -36,9 +36,9 @@ class Declarations:
 
 
 def read_declarations(cls: type[Declarations], root: type) -> None:
-    """Fill in the ``Declarations`` of a class, or raise ``ModelMistake``.
+    """Fill in the ``Declarations`` of ``cls``, or raise ``ModelMistake``.
 
-    root: ``Model``. It and its bases declare nothing, and their names are reserved.
+    ``root`` is the class ``Model``. It and its bases declare nothing, and their names are reserved.
     """
     withdraw(cls)
     parameters: dict[str, Parameter] = {}
@@ -101,7 +101,6 @@ def read_declarations(cls: type[Declarations], root: type) -> None:
 
 
 def place_of_declaration(value: Any) -> Position | None:
-    """Where a member of a class was declared, if that is known."""
     if isinstance(value, Domain | Parameter):
         return value.position
     return position_of(value) if hasattr(value, "__code__") else None
@@ -109,13 +108,12 @@ def place_of_declaration(value: Any) -> Position | None:
 
 @cache
 def _reserved_names(root: type) -> frozenset[str]:
-    """The names of ``Model`` that a subclass must not use for anything else."""
     names = {name for base in root.__mro__ for name in (*vars(base), *getattr(base, "__annotations__", ()))}
     return frozenset(name for name in names if not name.startswith("__")) - {*_OVERRIDABLE, *vars(Declarations)}
 
 
 def _declare(name: str, value: Domain[Any], variables: dict[str, Domain[Any]]) -> None:
-    """Enter a declaration that stands under ``name`` in the body of a class."""
+    """Validate the declaration of a type or variable, and add it to ``variables`` if it is a variable."""
     if name == "is_alive":
         raise ModelMistake(
             "is_alive is a variable, but the environment asks it as a method",

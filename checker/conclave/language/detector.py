@@ -1,4 +1,7 @@
-"""``FailureDetector``: what nodes think of each other's being alive. A mix-in on top of ``Crashes``."""
+"""``FailureDetector``: a mix-in on top of ``Crashes`` that gives each node an unreliable failure detector.
+
+The detector classes follow Chandra and Toueg, "Unreliable Failure Detectors for Reliable Distributed Systems", 1996.
+"""
 
 from __future__ import annotations
 
@@ -10,27 +13,23 @@ from conclave.language.rules import fault, rule, when
 
 
 class FailureDetector(Partitions):
-    """Every node asks ``suspects(i, j)``: whether ``i`` suspects ``j`` to be down.
+    """A failure detector at each node: ``suspects(i, j)`` is whether ``i`` suspects that ``j`` is down.
 
-    The answer is right about nodes that are down, always and at once (a rule that acts on it may still come as late
-    as it likes). With ``wrong_suspicions=0`` it is right about live nodes too: a *perfect* detector, which costs no
-    bits. Otherwise the environment makes it wrong about a live node so many times in a run (``UNLIMITED``: any
-    number of times); each wrong suspicion is taken back sooner or later (``trust_again``, weakly fair), so that a
-    run with finitely many of them has an *eventually perfect* detector.
+    A crashed node is always suspected immediately, though a rule that reacts to this can be arbitrarily late. With
+    ``wrong_suspicions=0``, the detector is *perfect* and adds no state bits. Otherwise it wrongly suspects a live node
+    up to that many times per run (``UNLIMITED``: without limit). Each wrong suspicion is eventually revoked
+    (``trust_again``, weakly fair), so the detector is *eventually perfect* in a run with finitely many of them.
     """
 
     wrong_suspicions = Param(0, "wrong suspicions of live nodes in a run", least=0, unlimited=True)
 
-    suspected = Map(Crashes.Node, Map(Crashes.Node, Bool))  # suspected[i][j]: i takes the live j for dead
+    suspected = Map(Crashes.Node, Map(Crashes.Node, Bool))  # suspected[i][j]: i wrongly suspects j
     wrong_suspicions_left = Var(
         Range(lambda m: max(m.wrong_suspicions, 0) + 1), initial=lambda m: max(m.wrong_suspicions, 0)
     )
 
     def suspects(self, i: int, j: int) -> bool:
-        """Whether the failure detector of ``i`` takes ``j`` for dead.
-
-        It does so where ``j`` is down or cannot be reached, or does not reach ``i``; wrongly where it is wrong.
-        """
+        """Return whether ``i`` suspects ``j``: ``j`` is down, unreachable in either direction, or wrongly suspected."""
         return not self.alive[j] or self.suspected[i][j] or not (self.reaches(i, j) and self.reaches(j, i))
 
     @fault(i=Crashes.Node)

@@ -1,7 +1,7 @@
-"""Declared types: ``Range(n)``, ``Map(Node, Status)`` and their kin, with bounds over parameters.
+"""Type declarations such as ``Range(n)`` and ``Map(Node, Status)``, whose bounds can depend on parameters.
 
-A static type checker sees in ``Map(Node, Status)`` what a rule sees in ``self.status``: the declaration
-classes therefore carry, for type checkers only, the operations of the values that they declare.
+A static type checker gives ``self.status`` the type of its declaration. The declaration classes therefore list the
+operations of their values, for type checkers only.
 """
 
 from __future__ import annotations
@@ -27,22 +27,22 @@ K = TypeVar("K")
 V = TypeVar("V")
 
 MOST_KEYS = 10_000
-"""The most elements of the domain of a map, or of the type of the elements of a set."""
+"""Maximum size of a map's key type or a set's element type."""
 
 Bound = int | Expression | Callable[[Any], int]
 
 
 class Domain(Generic[T]):
-    """A declared type whose values a type checker knows as ``T``."""
+    """A declared type whose values have the static type ``T``."""
 
     name: str | None = None
     position: Position | None
-    """Where the declaration stands in the author's file."""
+    """Source position of the declaration."""
     keywords: frozenset[str]
-    """The arguments that the author has given by name."""
+    """Names of the arguments that were passed by keyword."""
 
     def resolve(self, known: Mapping[str, Any], model: Any) -> types.Type:
-        """The concrete type once the parameters are known."""
+        """Return the concrete type for the given parameter values."""
         raise NotImplementedError
 
     def __or__(self, other: None) -> Domain[T | None]:
@@ -63,9 +63,9 @@ class Domain(Generic[T]):
         def __new__(cls, *arguments, **named):
             try:
                 _signature(cls).bind(None, *arguments, **named)
-            except TypeError as problem:
-                shown = _EXAMPLES.get(cls.__name__, "it with the arguments that it has")
-                raise mistake_here(f"{cls.__name__}(...): {problem}", f"write {shown}") from None
+            except TypeError as error:
+                example = _EXAMPLES.get(cls.__name__, "it with the arguments that it has")
+                raise mistake_here(f"{cls.__name__}(...): {error}", f"write {example}") from None
             self = super().__new__(cls)
             self.position, self.keywords = here(), frozenset(named)
             return self
@@ -99,44 +99,46 @@ _EXAMPLES = {
 Of = Domain[T] | type[T]
 
 
-def declared(of: Any) -> Domain[Any]:
-    """The domain that ``of`` declares; raises ``ModelMistake`` where it declares none."""
-    if isinstance(of, Domain):
-        return of
-    if isinstance(of, type) and issubclass(of, Enum):
-        return _EnumClass(of)
-    if of is bool:
+def declared(spec: Any) -> Domain[Any]:
+    """Convert a type specification to a domain; raise ``ModelMistake`` if it is not a valid one."""
+    if isinstance(spec, Domain):
+        return spec
+    if isinstance(spec, type) and issubclass(spec, Enum):
+        return _EnumClass(spec)
+    if spec is bool:
         return Bool
-    if of is int:
+    if spec is int:
         return Integer
-    found = _of_annotation(of)
-    if found is not None:
-        return found
-    if isinstance(of, Expression):
-        raise mistake_here(f"{of} is a number, not a type", f"numbers need bounds: Range({of}) holds those below it")
+    domain = _of_annotation(spec)
+    if domain is not None:
+        return domain
+    if isinstance(spec, Expression):
+        raise mistake_here(
+            f"{spec} is a number, not a type", f"numbers need bounds: Range({spec}) holds those below it"
+        )
     remedy = "use Bool, int, Range(...), an Enum class, a dataclass, Optional, Record, Map, Set, Bag or Fifo"
-    if of is str:
+    if spec is str:
         remedy = 'list the strings: Literal["follower", "leader"]'
-    if isinstance(of, int):
+    if isinstance(spec, int):
         remedy = "numbers need bounds: Range(low, high) holds low, ..., high - 1"
-    shown = of.__name__ if isinstance(of, type) else repr(of)
+    shown = spec.__name__ if isinstance(spec, type) else repr(spec)
     raise mistake_here(f"{shown} is not a type of the language", remedy)
 
 
-def _of_annotation(of: Any) -> Domain[Any] | None:
-    """The domain for a type as Python writes it in annotations; None if there is none."""
-    origin, parts = get_origin(of), get_args(of)
-    if data_types.is_record_class(of):
-        return _class_record(of)
+def _of_annotation(annotation: Any) -> Domain[Any] | None:
+    """Convert a Python type annotation to a domain, or return None if it is unsupported."""
+    origin, parts = get_origin(annotation), get_args(annotation)
+    if data_types.is_record_class(annotation):
+        return _class_record(annotation)
     if origin is Annotated:
         return declared(next((part for part in parts if isinstance(part, Domain)), parts[0]))
     if origin is Literal:
         strings = StringLiteral(tuple(part for part in parts if part is not None))
         return _OptionalOf(strings) if None in parts else strings
     if origin in (Union, UnionType):
-        others = [part for part in parts if part is not type(None)]
-        one = declared(others[0]) if len(others) == 1 else Variants(others)
-        return _OptionalOf(one) if len(others) < len(parts) else one
+        members = [part for part in parts if part is not type(None)]
+        domain = declared(members[0]) if len(members) == 1 else Variants(members)
+        return _OptionalOf(domain) if len(members) < len(parts) else domain
     if origin in (set, frozenset):
         return Set(parts[0])
     if origin is list or (origin is tuple and parts[1:] == (...,)):
@@ -146,11 +148,11 @@ def _of_annotation(of: Any) -> Domain[Any] | None:
     return Map(*parts) if origin is dict else None
 
 
-def _bound(value: Any, known: Mapping[str, Any], model: Any, what: str) -> int:
+def _bound(value: Any, known: Mapping[str, Any], model: Any, description: str) -> int:
     number = evaluate(value, known, model)
     if not isinstance(number, int) or isinstance(number, bool):
         raise ModelMistake(
-            f"{what} is {number!r}, not a whole number", "give a number, or an expression over parameters"
+            f"{description} is {number!r}, not a whole number", "give a number, or an expression over parameters"
         )
     return number
 
@@ -176,34 +178,34 @@ class _Integer(Domain[int]):
 
 
 Integer: Domain[int] = _Integer()
-"""What ``int`` declares: whole numbers, whose range Conclave finds. A variable starts at 0."""
+"""The domain of ``int``: integers whose range Conclave infers. A variable starts at 0."""
 
 
-def is_unbounded(of: Domain[Any]) -> bool:
-    """Whether a type has no end of values, since a size in it is left open."""
+def is_unbounded(domain: Domain[Any]) -> bool:
+    """Return whether a domain has infinitely many values because it contains an open size."""
     return any(
-        part is Integer or None in (getattr(part, "capacity", 0), getattr(part, "most", 0)) for _, part in parts_of(of)
+        part is Integer or None in (getattr(part, "capacity", 0), getattr(part, "most", 0))
+        for _, part in parts_of(domain)
     )
 
 
-def listed(of: Any, what: str) -> Domain[Any]:
-    """The domain that ``of`` declares, where all its values are needed; ``ModelMistake`` if they have no end."""
-    found = declared(of)
-    if is_unbounded(found):
+def listed(spec: Any, description: str) -> Domain[Any]:
+    """Like ``as_domain``, but raise ``ModelMistake`` if the values cannot be enumerated."""
+    domain = declared(spec)
+    if is_unbounded(domain):
         raise mistake_here(
-            f"{what} must have a list of values, but int and collections without a size have none",
+            f"{description} must have a list of values, but int and collections without a size have none",
             "numbers need bounds here: Range(low, high) holds low, ..., high - 1",
         )
-    return found
+    return domain
 
 
-def is_same(one: object, other: object) -> bool:
-    """Whether two domains are the same declaration, or the same Enum."""
-    return _bare(one) is _bare(other)
+def is_same(a: object, b: object) -> bool:
+    return _bare(a) is _bare(b)
 
 
-def _bare(of: object) -> object:
-    return of.of if isinstance(of, _EnumClass) else of
+def _bare(domain: object) -> object:
+    return domain.of if isinstance(domain, _EnumClass) else domain
 
 
 class _EnumClass(Domain[Any]):
@@ -222,7 +224,7 @@ class _EnumClass(Domain[Any]):
 
 class StringLiteral(Domain[str]):
     def __init__(self, strings: tuple[Any, ...]) -> None:
-        if not strings or not all(type(one) is str for one in strings):
+        if not strings or not all(type(string) is str for string in strings):
             raise mistake_here("a Literal of something other than strings", "use a Range for numbers, or an Enum")
         self.strings = strings
 
@@ -231,7 +233,7 @@ class StringLiteral(Domain[str]):
 
 
 class Range(Domain[int]):
-    """The whole numbers low, ..., high - 1, as in Python's ``range``; ``Range(n)`` starts at 0."""
+    """The integers low, ..., high - 1, as in Python's ``range``; ``Range(n)`` starts at 0."""
 
     def __init__(self, low_or_high: Bound, high: Bound | None = None) -> None:
         self.low: Bound = 0 if high is None else low_or_high
@@ -266,22 +268,22 @@ def Optional(of: Of[T]) -> Domain[T | None]:
 
 
 class Record(Domain["Record"]):
-    """Named fields: ``Message = Record(kind=Kind, who=Node)``. ``self.Message(kind=..., who=...)`` makes a value.
+    """A record with named fields: ``Message = Record(kind=Kind, who=Node)``.
 
-    The fields of a value are attributes; those of a variable can be assigned. In annotations, ``Record`` (or
-    ``Fields``, where that reads better) is a value of any record type.
+    ``self.Message(kind=..., who=...)`` creates a value. Fields are attributes, and those of a variable are assignable.
+    In annotations, ``Record`` (or its alias ``Fields``) stands for a value of any record type.
     """
 
     def __init__(self, **fields: Any) -> None:
         if not fields:
             raise mistake_here("a Record without fields", "name at least one: Record(kind=Kind)")
-        self.fields = {name: declared(of) for name, of in fields.items()}
+        self.fields = {name: declared(spec) for name, spec in fields.items()}
 
     def resolve(self, known: Mapping[str, Any], model: Any) -> types.Type:
-        return types.RecordType(tuple((name, of.resolve(known, model)) for name, of in self.fields.items()))
+        return types.RecordType(tuple((name, domain.resolve(known, model)) for name, domain in self.fields.items()))
 
     def __call__(self, **fields: Any) -> Record:
-        """A value, in a step or for ``initial=``: fields left out take the first value of their type."""
+        """Create a value, in a step or for ``initial=``. Omitted fields take the first value of their type."""
         if (model := model_here()) is not None:
             return cast(Record, model.read_domain(self, None)(**fields))
         for name in fields:
@@ -296,42 +298,42 @@ class Record(Domain["Record"]):
 
 
 Fields = Record
-"""A record's value, in annotations."""
+"""Alias of ``Record`` for annotating values."""
 
 
 class ClassRecord(Record):
-    """What a dataclass, a named tuple or ``tuple[...]`` declares. defaults: what fields of a variable start with."""
+    """The domain of a dataclass, a named tuple or ``tuple[...]``. ``defaults`` are the initial field values."""
 
     def __init__(self, cls: type, fields: Mapping[str, Any], defaults: Mapping[str, Any], /) -> None:
-        self.fields = {name: declared(of) for name, of in fields.items()}
+        self.fields = {name: declared(spec) for name, spec in fields.items()}
         self.cls, self.annotations, self.defaults = cls, tuple(fields.values()), defaults
 
     def resolve(self, known: Mapping[str, Any], model: Any) -> data_types.ClassType:
-        fields = tuple((name, of.resolve(known, model)) for name, of in self.fields.items())
+        fields = tuple((name, domain.resolve(known, model)) for name, domain in self.fields.items())
         return data_types.ClassType(fields, self.cls)
 
 
 def _class_record(cls: type) -> ClassRecord:
-    if (more := data_types.beyond_fields(cls)) is not None:
-        raise mistake_here(f"{cls.__name__} has {more}, so it is more than its fields", f"remove {more}")
-    known = vars(cls).get("__conclave_record__")
-    if known is _BEING_DECLARED:
+    if (feature := data_types.beyond_fields(cls)) is not None:
+        raise mistake_here(f"{cls.__name__} has {feature}, so it is more than its fields", f"remove {feature}")
+    cached = vars(cls).get("__conclave_record__")
+    if cached is _BEING_DECLARED:
         raise mistake_here(f"{cls.__name__} contains itself", "keep the parts in a Fifo or a Map")
-    if isinstance(known, tuple):  # one declaration, so that sizes which are found are the same wherever it is used
-        return cast(ClassRecord, known[0])
+    if isinstance(cached, tuple):  # Reuse the declaration, so that all uses share the inferred sizes.
+        return cast(ClassRecord, cached[0])
     cls.__conclave_record__ = _BEING_DECLARED  # type: ignore[attr-defined]
     try:
-        known = (ClassRecord(cls, annotations_of(cls), data_types.field_defaults(cls)),)
+        cached = (ClassRecord(cls, annotations_of(cls), data_types.field_defaults(cls)),)
     finally:
-        cls.__conclave_record__ = known  # type: ignore[attr-defined]
-    return known[0]
+        cls.__conclave_record__ = cached  # type: ignore[attr-defined]
+    return cached[0]
 
 
 _BEING_DECLARED = object()
 
 
 class Variants(Record):
-    """What ``RequestVote | Vote`` declares. Classes share the room for fields of one name and annotation."""
+    """The domain of a union such as ``RequestVote | Vote``. Fields with equal name and annotation share storage."""
 
     def __init__(self, classes: list[Any], /) -> None:
         if not all(map(data_types.is_record_class, classes)):
@@ -342,35 +344,35 @@ class Variants(Record):
         self.fields = {"class": StringLiteral(tuple(cls.__name__ for cls in classes))}
         self.variants = [_class_record(cls) for cls in classes]
         self.places: list[tuple[int, ...]] = []
-        written: dict[str, Any] = {}
-        for one in self.variants:
+        annotations: dict[str, Any] = {}
+        for variant in self.variants:
             names = []
-            for (name, of), annotation in zip(one.fields.items(), one.annotations, strict=True):
-                is_shared = written.setdefault(name, annotation) == annotation
-                names.append(name if is_shared else f"{one.cls.__name__}.{name}")
-                self.fields.setdefault(names[-1], of)
+            for (name, domain), annotation in zip(variant.fields.items(), variant.annotations, strict=True):
+                is_shared = annotations.setdefault(name, annotation) == annotation
+                names.append(name if is_shared else f"{variant.cls.__name__}.{name}")
+                self.fields.setdefault(names[-1], domain)
             self.places.append(tuple(map(list(self.fields).index, names)))
         self._bare = tuple(self.fields.values())
-        for k, (name, of) in enumerate(self.fields.items()):
-            # A node or a counter that is not there must not count as node 0 or as the number 0.
-            if k and not all(k in places for places in self.places) and not isinstance(of, _Bool | _OptionalOf):
-                self.fields[name] = _OptionalOf(of)
+        for k, (name, domain) in enumerate(self.fields.items()):
+            # An absent node or counter must not be mistaken for node 0 or the value 0.
+            if k and not all(k in places for places in self.places) and not isinstance(domain, _Bool | _OptionalOf):
+                self.fields[name] = _OptionalOf(domain)
 
     def resolve(self, known: Mapping[str, Any], model: Any) -> types.Type:
-        fields = tuple((name, of.resolve(known, model)) for name, of in self.fields.items())
-        bare = [of.resolve(known, model) for of in self._bare]
+        fields = tuple((name, domain.resolve(known, model)) for name, domain in self.fields.items())
+        unwrapped = [domain.resolve(known, model) for domain in self._bare]
         variants = tuple(
-            data_types.ClassType(tuple(zip(one.fields, (bare[k] for k in places), strict=True)), one.cls)
-            for one, places in zip(self.variants, self.places, strict=True)
+            data_types.ClassType(tuple(zip(variant.fields, (unwrapped[k] for k in places), strict=True)), variant.cls)
+            for variant, places in zip(self.variants, self.places, strict=True)
         )
         return data_types.UnionType(fields, variants, tuple(self.places))
 
 
 class Map(Domain["Map[K, V]"], Generic[K, V]):
-    """A value for every element of ``domain``: a variable of a model, or a type where one is asked for.
+    """A value for every element of ``domain``. It declares a variable, or a type if it is used as one.
 
-    ``initial`` is one value for all elements, a mapping or sequence of values, ``Permutations``,
-    ``Anything``, ``Among(...)``, or a function of the model that returns one of these.
+    ``initial`` is one value for all elements, a mapping or sequence of values, ``Permutations``, ``Anything``,
+    ``Among(...)``, or a function of the model that returns one of these.
     """
 
     def __init__(self, domain: Of[K], of: Of[V], initial: Any = None) -> None:
@@ -414,7 +416,7 @@ class Map(Domain["Map[K, V]"], Generic[K, V]):
 class Set(Domain["Set[T]"], Generic[T]):
     """A set of elements of a simple type, or of small records.
 
-    It has ``in``, ``len``, ``|``, ``&``, ``-``, ``^``, ``add`` and ``discard``.
+    It supports ``in``, ``len``, ``|``, ``&``, ``-``, ``^``, ``add`` and ``discard``.
     """
 
     def __init__(self, of: Of[T], initial: Any = None) -> None:
@@ -422,18 +424,18 @@ class Set(Domain["Set[T]"], Generic[T]):
         self.initial = initial
 
     def resolve(self, known: Mapping[str, Any], model: Any) -> types.Type:
-        of = self.of.resolve(known, model)
-        if not of.is_numbered:
+        element = self.of.resolve(known, model)
+        if not element.is_numbered:
             raise ModelMistake(
-                f"a Set of {of}, which is not a simple type",
+                f"a Set of {element}, which is not a simple type",
                 "use a Set of a Range, an Enum or small records, or a Bag",
             )
-        if of.size > MOST_KEYS:
+        if element.size > MOST_KEYS:
             raise ModelMistake(
-                f"a Set over {of.size} possible elements; at most {MOST_KEYS} are possible",
+                f"a Set over {element.size} possible elements; at most {MOST_KEYS} are possible",
                 "use a Bag, which has room for a few elements of a large type",
             )
-        return data_types.WideSetType(of) if of.size > types.MOST_PACKED_BITS else types.SetType(of)
+        return data_types.WideSetType(element) if element.size > types.MOST_PACKED_BITS else types.SetType(element)
 
     if TYPE_CHECKING:
 
@@ -474,11 +476,11 @@ class Set(Domain["Set[T]"], Generic[T]):
 
 
 class Bag(Domain["Bag[T]"], Generic[T]):
-    """At most ``most`` elements, repetitions counted: ``add``, ``remove``, ``count``, ``in``, ``len``, iteration.
+    """A multiset of at most ``most`` elements: ``add``, ``remove``, ``count``, ``in``, ``len``, iteration.
 
-    A loop visits the elements in an order that depends on them alone. So equal bags are always visited alike, and a
-    loop that ends at the first match takes the same one each time. No run gets lost by that: it is what the method
-    says, in Python and in every engine. If an algorithm may take any element, let a parameter of the rule choose it.
+    The iteration order depends only on the elements, and is the same in Python and in every engine. A loop that stops
+    at the first match therefore always picks the same element of equal bags. If the algorithm may pick any element,
+    choose it with a rule parameter.
     """
 
     def __init__(self, of: Of[T], *, most: Bound | None = None, initial: Any = None) -> None:
@@ -488,10 +490,10 @@ class Bag(Domain["Bag[T]"], Generic[T]):
 
     def resolve(self, known: Mapping[str, Any], model: Any) -> types.Type:
         given = None if self.most is None else _bound(self.most, known, model, "the size of a Bag")
-        size, most = room_of(model, self, "most", given)
-        if most < 1:
-            raise ModelMistake(f"a Bag of at most {most} elements", "give it room for one at least")
-        return types.BagType(packable(self.of.resolve(known, model), in_bag=True), most, size)
+        size, capacity = room_of(model, self, "most", given)
+        if capacity < 1:
+            raise ModelMistake(f"a Bag of at most {capacity} elements", "give it room for one at least")
+        return types.BagType(packable(self.of.resolve(known, model), in_bag=True), capacity, size)
 
     if TYPE_CHECKING:
 
@@ -509,8 +511,7 @@ class Bag(Domain["Bag[T]"], Generic[T]):
 class Fifo(Domain["Fifo[T]"], Generic[T]):
     """A queue of at most ``capacity`` elements: ``append``, ``popleft``, ``q[0]``, ``in``, ``len``, iteration.
 
-    ``remove`` and ``del q[1]`` take an element out of its middle. As in a list, ``q[-1]`` is the last one, ``q[:k]``
-    are the first ones, and ``del q[k:]`` drops the others.
+    ``remove`` and ``del q[1]`` delete from the middle. ``q[-1]``, ``q[:k]`` and ``del q[k:]`` work as for a list.
     """
 
     def __init__(self, of: Of[T], *, capacity: Bound | None = None, initial: Any = None) -> None:
@@ -556,19 +557,16 @@ class Fifo(Domain["Fifo[T]"], Generic[T]):
         def __delitem__(self, index: int | slice) -> None: ...
 
 
-def packable(of: types.Type, in_bag: bool) -> types.Type:
-    """The type, if a value of it fits into one slot; raises ``ModelMistake`` if not.
-
-    A slot of a bag has one value more, for being empty.
-    """
-    most = types.MOST_PACKED_BITS - in_bag
+def packable(typ: types.Type, in_bag: bool) -> types.Type:
+    """Return the type if its values fit into one slot, or raise ``ModelMistake``. A bag slot can also be empty."""
+    limit = types.MOST_PACKED_BITS - in_bag
     try:
-        bits = of.bits
-    except ValueError as problem:
-        raise ModelMistake(str(problem), "carry less in each element or message") from None
-    if bits > most:
-        raise ModelMistake(f"{of} takes {bits} bits a value; at most {most} fit here", "carry less in each element")
-    return of
+        bits = typ.bits
+    except ValueError as error:
+        raise ModelMistake(str(error), "carry less in each element or message") from None
+    if bits > limit:
+        raise ModelMistake(f"{typ} takes {bits} bits a value; at most {limit} fit here", "carry less in each element")
+    return typ
 
 
 class Variable(Domain[Any]):
@@ -585,25 +583,25 @@ class Variable(Domain[Any]):
 def Var(of: Of[T], initial: Any = None) -> T:
     """Declare a variable of any type: ``round = Var(Range(8))``, ``leader = Var(Optional(Node))``.
 
-    It starts at the first value of its type unless ``initial`` says otherwise: a value, ``Anything``,
-    ``Among([...])``, or a function of the model that returns one of these.
+    ``initial`` is a value, ``Anything``, ``Among([...])``, or a function of the model that returns one of these. The
+    default is the first value of the type.
     """
     return cast(T, Variable(of, initial))
 
 
 class Initial:
-    """Several initial values; each means an initial state of its own."""
+    """A set of initial values, each of which gives a separate initial state."""
 
 
 class _Permutations(Initial):
-    """Every way to give each element of the domain a different value."""
+    """As an initial value of a map: every assignment of distinct values to its keys."""
 
     def __repr__(self) -> str:
         return "Permutations"
 
 
 class _Anything(Initial):
-    """Every value of the type."""
+    """As an initial value: every value of the type."""
 
     def __repr__(self) -> str:
         return "Anything"
@@ -614,7 +612,7 @@ Anything: Initial = _Anything()
 
 
 class Among(Initial):
-    """One of the listed values."""
+    """As an initial value: any of the listed values."""
 
     def __init__(self, values: Iterable[Any]) -> None:
         self.values = list(values)

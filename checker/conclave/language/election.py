@@ -1,4 +1,4 @@
-"""``Election``: the environment that all election models share, and how an election looks from outside."""
+"""``Election``: the environment that all election models share, and the interface that their properties read."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from conclave.language.partitions import Topology
 
 @dataclass(frozen=True)
 class AllBut:
-    """Every claim about elections except for some."""
+    """All standard election properties except ``names``."""
 
     names: tuple[str, ...]
 
@@ -26,59 +26,59 @@ def all_but(*names: str) -> AllBut:
 class Election(FailureDetector, Clocks, UnreliableLinks):
     """Base of elections: nodes and links that may fail, and methods such as ``is_leader`` that the properties read.
 
-    To write an election of your own, subclass it and say
+    To write an election, subclass it and define:
 
-    * the state of a node: ``leader = Map(Election.Node, Optional(Election.Node))``, and the messages:
-      ``net = Network(Election.Node, carries=...)``;
-    * its steps: ``@rule(i=Election.Node)`` for what a node does by itself, ``@receive(net)`` for what it does with a
-      message. A node that is down takes none of them and gets no message, so that rules need not ask. Ask
-      ``self.suspects(i, j)`` for what ``i`` knows of ``j``, never ``self.alive[j]``: no node can see that;
-    * how it looks from outside: ``is_leader``; ``leader_of`` if nodes follow one, ``term_of`` where there are terms,
-      ``is_rightful`` where the algorithm promises who wins, ``announces`` where nobody is told who did,
-      ``can_elect`` where it takes more than one live node to elect a leader;
-    * what it claims, if that is less than what is claimed of every election: ``claims = ("uniqueness", "agreement")``
-      or ``claims = all_but("termination")``;
-    * what a crash costs and a restart does: ``forget(i)`` and ``wake(i)``.
+    * the node state, as in ``leader = Map(Election.Node, Optional(Election.Node))``, and the messages, as in ``net =
+      Network(Election.Node, carries=...)``;
+    * the steps: ``@rule(i=Election.Node)`` for spontaneous ones, ``@receive(net)`` for message handlers. A crashed node
+      takes no steps and receives nothing, so rules need not check for that. Use ``self.suspects(i, j)`` for what ``i``
+      knows about ``j``, never ``self.alive[j]``, which no real node can observe;
+    * the observers: ``is_leader``; ``leader_of`` if nodes follow a leader, ``term_of`` if there are terms,
+      ``is_rightful`` if the algorithm guarantees who wins, ``announces`` if the winner is not announced, and
+      ``can_elect`` if an election needs more than one live node;
+    * the properties, if only some of the standard ones apply: ``claims = ("uniqueness", "agreement")`` or ``claims =
+      all_but("termination")``;
+    * the effects of a crash and a restart: ``forget(i)`` and ``wake(i)``.
 
-    Everything that may go wrong is a parameter, zero by default: ``crashes``, ``restarts``, ``wrong_suspicions``,
-    ``losses``, ``duplicates``, ``pauses``, ``drift`` (each a number per run, or ``unlimited``) and ``order``. What is
-    zero costs neither bits nor rules. ``Crashes``, ``Clocks``, ``FailureDetector`` and ``UnreliableLinks`` are its
-    parts, for models that are no election.
+    Every fault is a parameter and off by default: ``crashes``, ``restarts``, ``wrong_suspicions``, ``losses``,
+    ``duplicates``, ``pauses``, ``drift`` (each a number per run, or ``unlimited``) and ``order``. A fault that is off
+    adds no state bits and no rules. Models that are not elections can use the mix-ins ``Crashes``, ``Clocks``,
+    ``FailureDetector`` and ``UnreliableLinks`` separately.
     """
 
     claims: ClassVar[tuple[str, ...] | AllBut] = all_but()
-    __shares_faults__ = True  # with networks that name none
+    __shares_faults__ = True  # Networks without fault arguments use the model's parameters.
 
     def is_leader(self, i: int) -> bool:
-        """Whether node ``i`` holds itself for the leader."""
+        """Return whether node ``i`` considers itself the leader."""
         raise NotImplementedError
 
     def leader_of(self, i: int) -> int | None:
-        """The leader that node ``i`` believes in, or None."""
+        """Return the leader that node ``i`` follows, or None."""
         raise NotImplementedError
 
     def term_of(self, i: int) -> int:
-        """The term (epoch, round) in which ``i`` is or follows a leader; leaders of different terms may coexist."""
+        """Return the term (epoch, round) in which ``i`` leads or follows. Leaders of different terms may coexist."""
         return 0
 
     def is_rightful(self, i: int) -> bool:
-        """Whether the algorithm promises that ``i`` may be elected, e.g. because none is larger."""
+        """Return whether the algorithm allows ``i`` to be elected, for example because it is the highest node."""
         return True
 
     def announces(self) -> bool:
-        """Whether the leader tells the others; where it does not, a node that believes in nobody contradicts nobody."""
+        """Return whether the leader informs the others. If not, a node without a leader does not violate agreement."""
         return True
 
     def can_elect(self) -> bool:
-        """Whether enough nodes are up for an election; where they are not, no leader and no agreement is owed.
+        """Return whether enough nodes are up for an election. If not, neither a leader nor agreement is required.
 
-        Where it takes a majority: ``return self.majority_is_up()``. Speak of the environment alone, such as who is up,
-        never of what the algorithm has done: its own mistakes would excuse it.
+        For majority quorums, ``return self.majority_is_up()``. Read only the environment, such as which nodes are up:
+        if the result depended on the algorithm's state, a bug in the algorithm could excuse itself.
         """
         return any(self.is_alive(i) for i in self.Node)
 
     def majority_is_up(self) -> bool:
-        """Whether more than half of all nodes are up, one of which has links to all the others."""
+        """Return whether a majority of the nodes is up, and one of them is linked to all the others."""
         if self.links == Topology.ALL and (not self.__has_cut_links__ or self.cut_links == 0):
             return 2 * sum(self.is_alive(i) for i in self.Node) > self.n
         return any(

@@ -1,4 +1,4 @@
-"""Formulas of linear time about runs that end: what they demand of the state in which a run stays forever."""
+"""State conditions that imply an LTL formula on terminating runs, which stutter forever in their last state."""
 
 from __future__ import annotations
 
@@ -21,32 +21,32 @@ from conclave.language.negation_normal_form import (
 )
 
 
-def ending(of: Normal) -> Normal:
-    """What has to be true of the last state of a run, so that a formula holds at each of its moments.
+def ending(formula: Normal) -> Normal:
+    """Return a propositional condition on a run's last state that makes ``formula`` hold at every position.
 
-    That is a formula without operators of time and without steps. It may demand too much.
+    The condition is sufficient, but not always necessary.
     """
-    match of:
+    match formula:
         case Truth():
-            return of
+            return formula
         case All(parts):
             return conjunction(*map(ending, parts))
         case Some(parts):
             return disjunction(*map(ending, parts))
         case Till(left, right):
-            lasting = YES if left == YES else ending(left)
-            return disjunction(ending(right), conjunction(lasting, at_rest(right)))
+            left_condition = YES if left == YES else ending(left)
+            return disjunction(ending(right), conjunction(left_condition, at_rest(right)))
         case After(inner) | Freed(_, inner):
             return ending(inner)
     return NO
 
 
-def at_rest(of: Normal) -> Normal:
-    """What has to be true of a state, so that a formula holds of the run that stays there."""
-    match of:
+def at_rest(formula: Normal) -> Normal:
+    """Return the condition on a state under which ``formula`` holds on the run that stutters there forever."""
+    match formula:
         case Literal(Atom()):
-            return of
-        case Literal(_, positive):  # a run that stays takes no step
+            return formula
+        case Literal(_, positive):  # A stuttering run takes no step.
             return Truth(not positive)
         case All(parts):
             return conjunction(*map(at_rest, parts))
@@ -54,26 +54,26 @@ def at_rest(of: Normal) -> Normal:
             return disjunction(*map(at_rest, parts))
         case After(inner) | Till(_, inner) | Freed(_, inner):
             return at_rest(inner)
-    return of
+    return formula
 
 
-def fulfilled(of: Normal) -> Normal:
-    """What has to be true of any one state of a run, so that a formula holds whatever else happens."""
-    match of:
+def fulfilled(formula: Normal) -> Normal:
+    """Return a state condition such that ``formula`` holds on every run that satisfies it at least once."""
+    match formula:
         case Till(left, right) if left == YES:
             return _now(right)
         case All(parts):
             return conjunction(*map(fulfilled, parts))
         case Some(parts):
             return disjunction(*map(fulfilled, parts))
-    return of if isinstance(of, Truth) else NO
+    return formula if isinstance(formula, Truth) else NO
 
 
-def _now(of: Normal) -> Normal:
-    """What has to be true of a state, so that a formula holds there whatever follows."""
-    match of:
+def _now(formula: Normal) -> Normal:
+    """Return a state condition that makes ``formula`` hold at that position, whatever follows."""
+    match formula:
         case Truth() | Literal(Atom()):
-            return of
+            return formula
         case All(parts):
             return conjunction(*map(_now, parts))
         case Some(parts):
@@ -83,13 +83,13 @@ def _now(of: Normal) -> Normal:
     return NO
 
 
-def steps_that_end(of: Normal) -> Iterator[str]:
-    """Names of steps that a formula takes to end: it holds of all runs that take one of them again and again."""
-    match of:
+def steps_that_end(formula: Normal) -> Iterator[str]:
+    """Yield the step names such that ``formula`` holds on every run that takes one of them infinitely often."""
+    match formula:
         case Some(parts):
             for part in parts:
                 yield from steps_that_end(part)
-        case Freed(never, Till(always, again)) if (never, always) == (NO, YES):
-            for one in again.parts if isinstance(again, Some) else (again,):
-                if isinstance(one, Literal) and isinstance(one.of, StepAtom) and one.positive:
-                    yield from one.of.name.split(OR)
+        case Freed(never, Till(always, recurring)) if (never, always) == (NO, YES):
+            for disjunct in recurring.parts if isinstance(recurring, Some) else (recurring,):
+                if isinstance(disjunct, Literal) and isinstance(disjunct.of, StepAtom) and disjunct.positive:
+                    yield from disjunct.of.name.split(OR)

@@ -1,6 +1,6 @@
-"""Links that lose, duplicate and reorder without bound: a truth value for each message, whether it was ever sent.
+"""Monotonic links, which lose, duplicate and reorder without bound: one bit per message records if it was sent.
 
-Deliveries are optional, so a state is quiescent or terminal as if there were none.
+Deliveries are optional, so they are ignored in deciding whether a state is quiescent or terminal.
 """
 
 from __future__ import annotations
@@ -16,19 +16,17 @@ from conclave.language.types import MapType, Plain
 
 @dataclass(frozen=True)
 class SaidType(MapType):
-    """For each message of a type (``domain``) whether it may arrive. A value is the tuple of those that may.
+    """The set of messages of type ``domain`` that were ever sent, as a tuple.
 
-    They stand in the order of their packed forms, as the messages of other links do in the labels of steps.
+    Messages are sorted by their packed form, like those of other links in step labels.
     """
 
     @cached_property
     def keys(self) -> tuple[Plain, ...]:
-        """All messages that are possible."""
         return tuple(sorted(self.domain.values(), key=self.domain.pack))
 
-    def with_(self, said: Plain, message: Plain) -> Plain:
-        """The messages said so far, and one more."""
-        return tuple(key for key in self.keys if key in said or key == message)
+    def with_(self, sent: Plain, message: Plain) -> Plain:
+        return tuple(key for key in self.keys if key in sent or key == message)
 
     @property
     def first(self) -> Plain:

@@ -1,4 +1,4 @@
-"""Arithmetic over parameters in the body of a model class, where nobody knows them yet: ``Range(n + 1)``."""
+"""Deferred arithmetic on parameters in the body of a model class, as in ``Range(n + 1)``."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from conclave.language.source_places import mistake_here
 
 
 class Expression:
-    """A value that is known once the parameters are: ``n + 1`` in the body of a model class."""
+    """An expression over parameters, evaluated when the model is bound."""
 
     def __init__(self, compute: Callable[[Mapping[str, Any]], Any], text: str) -> None:
         self.compute = compute
@@ -20,16 +20,15 @@ class Expression:
 
     @property
     def text(self) -> str:
-        """The expression as it is written."""
         return self._text
 
     def __repr__(self) -> str:
         return self.text
 
-    def _not_known(self, wanted: str) -> ModelMistake:
+    def _not_known(self, complaint: str) -> ModelMistake:
         name = re.split(r"\W+", self.text.strip("(-"))[0]
         return mistake_here(
-            f"{self.text} {wanted}: parameters are not known yet in the body of the class",
+            f"{self.text} {complaint}: parameters are not known yet in the body of the class",
             f"write a function of the model in its place: lambda m: ... m.{name} ...",
         )
 
@@ -45,30 +44,30 @@ class Expression:
     def __iter__(self) -> Any:
         raise self._not_known("cannot be looped over here")
 
-    def __truediv__(self, other: object) -> Any:
-        raise mistake_here(f"{self.text} / {other}: whole numbers only", "use //")
+    def __truediv__(self, operand: object) -> Any:
+        raise mistake_here(f"{self.text} / {operand}: whole numbers only", "use //")
 
     def __hash__(self) -> int:
         return id(self)
 
     def __neg__(self) -> Expression:
-        return Expression(lambda known: -self.compute(known), f"-{self.text}")
+        return Expression(lambda parameters: -self.compute(parameters), f"-{self.text}")
 
     def __getitem__(self, index: Any) -> Expression:
-        return Expression(lambda known: self.compute(known)[index], f"{self.text}[{index}]")
+        return Expression(lambda parameters: self.compute(parameters)[index], f"{self.text}[{index}]")
 
 
 def _binary(name: str, symbol: str, function: Callable[[Any, Any], Any]) -> None:
-    def forward(self: Expression, other: object) -> Expression:
+    def forward(self: Expression, operand: object) -> Expression:
         return Expression(
-            lambda known: function(self.compute(known), evaluate(other, known)),
-            f"({self.text} {symbol} {other})",
+            lambda parameters: function(self.compute(parameters), evaluate(operand, parameters)),
+            f"({self.text} {symbol} {operand})",
         )
 
-    def backward(self: Expression, other: object) -> Expression:
+    def backward(self: Expression, operand: object) -> Expression:
         return Expression(
-            lambda known: function(evaluate(other, known), self.compute(known)),
-            f"({other} {symbol} {self.text})",
+            lambda parameters: function(evaluate(operand, parameters), self.compute(parameters)),
+            f"({operand} {symbol} {self.text})",
         )
 
     setattr(Expression, f"__{name}__", forward)
@@ -93,13 +92,10 @@ for _name, _symbol in [
     _binary(_name, _symbol, getattr(operator, _name))
 
 
-def evaluate(value: Any, known: Mapping[str, Any], model: Any = None) -> Any:
-    """The value of a declaration's argument once parameters are ``known``.
-
-    Expressions are computed, functions are called with ``model``, everything else stands for itself.
-    """
+def evaluate(value: Any, parameters: Mapping[str, Any], model: Any = None) -> Any:
+    """Evaluate an argument of a declaration: compute an expression, call a function on ``model``, or keep a value."""
     if isinstance(value, Expression):
-        return value.compute(known)
+        return value.compute(parameters)
     if model is not None and callable(value) and not isinstance(value, type):
         return value(model)
     return value

@@ -1,4 +1,4 @@
-"""How often a fault may happen in a run: a parameter ``slips`` bounds the fault ``slip``, unless the model counts."""
+"""Fault budgets: a parameter ``slips`` limits the fault ``slip`` in a run, unless the model counts it itself."""
 
 from __future__ import annotations
 
@@ -32,15 +32,15 @@ _CALLED_OTHERWISE = {
 
 
 def bound_of(fault: str, parameters: Mapping[str, Parameter]) -> str | None:
-    """The parameter that is named after a fault, if there is one."""
+    """Return the integer parameter that is named after ``fault``, if any."""
     names = (_CALLED_OTHERWISE.get(fault, f"{fault}s"), f"{fault}es")
     return next((name for name in names if name in parameters and type(parameters[name].default) is int), None)
 
 
 def counters_of(cls: Any, rules: Sequence[str], parameters: Mapping[str, Parameter]) -> dict[str, Domain[Any]]:
-    """A variable ``slips_left`` for each fault ``slip`` that a parameter bounds, unless the model counts by itself.
+    """Declare a variable ``slips_left`` for each fault ``slip`` with a budget that the model does not count itself.
 
-    A shipped model that annotates ``slips_left: int`` has it in any case.
+    A shipped model that annotates ``slips_left: int`` always gets the variable.
     """
     bounds = []
     for name in rules:
@@ -51,68 +51,68 @@ def counters_of(cls: Any, rules: Sequence[str], parameters: Mapping[str, Paramet
             bounds.append(bound)
     annotated = {name for base in cls.__mro__ if not is_authors(base) for name in getattr(base, "__annotations__", ())}
     bounds += [name for name in parameters if f"{name}_left" in annotated]
-    found: dict[str, Domain[Any]] = {}
+    variables: dict[str, Domain[Any]] = {}
     for bound in bounds:
         counter = f"{bound}_left"
         if not any(counter in vars(base) and not is_withdrawn(cls, base, counter) for base in cls.__mro__):
-            most = _at_least_0(bound)
-            found[counter] = Variable(Range(most + 1), most)
-    return found
+            budget = _at_least_0(bound)
+            variables[counter] = Variable(Range(budget + 1), budget)
+    return variables
 
 
 def _at_least_0(bound: str) -> Any:
-    return Expression(lambda known: max(known[bound], 0), f"max({bound}, 0)")
+    return Expression(lambda values: max(values[bound], 0), f"max({bound}, 0)")
 
 
 def counts_itself(cls: type, fault: str, bound: str) -> bool:
-    """Whether the author's fault says itself what the parameter allows, so that no counter is to be added.
+    """Return whether a user's fault enforces its own budget, so that no counter must be added.
 
-    It does if it computes with the parameter, lowers a counter that the author has declared, or reads a variable or a
-    range whose start or size the parameter gives. To compare the parameter with a constant is no counting.
+    It does if it computes with the parameter, assigns to a user-declared counter, or reads a variable or range whose
+    initial value or size depends on the parameter. Comparing the parameter with a constant does not qualify.
     """
     owners = [base for base in cls.__mro__ if fault in vars(base) and not is_withdrawn(cls, base, fault)]
     function, counter = getattr(cls, fault), f"{bound}_left"
     if not is_authors(owners[0]) or (not is_authors(owners[-1]) and calls_base(function, fault)):
         return False
-    uses = [use for one in functions_reached(cls, function) for use in uses_in(one)]
-    authors = [base for base in cls.__mro__ if is_authors(base)]
-    if any(counter in vars(base) for base in authors):
+    uses = [use for reached in functions_reached(cls, function) for use in uses_in(reached)]
+    user_classes = [base for base in cls.__mro__ if is_authors(base)]
+    if any(counter in vars(base) for base in user_classes):
         if any(use.name == counter and use.is_assigned for use in uses):
             return True
-    elif any(use.name == counter for one in functions_of(authors) for use in uses_in(one)):
-        return False  # the model asks for the counter
+    elif any(use.name == counter for method in functions_of(user_classes) for use in uses_in(method)):
+        return False  # The model reads the generated counter.
     read = {use.name for use in uses if use.of_self} - {counter}
-    own = [vars(base)[name] for base in authors for name in read if name in vars(base)]
+    members = [vars(base)[name] for base in user_classes for name in read if name in vars(base)]
     return any(use.name == bound and not use.is_switch for use in uses) or any(
-        bound in names_declared_with(_start_and_size(one)) for one in own if isinstance(one, Domain)
+        bound in names_declared_with(_start_and_size(member)) for member in members if isinstance(member, Domain)
     )
 
 
 def _start_and_size(declaration: Domain[Any]) -> list[Any]:
-    """The parts of a declaration that may hold a budget; a range of values only has room for what is counted."""
+    """Return the parts of a declaration that can hold a budget. A variable's value range does not limit a fault."""
     if isinstance(declaration, Range):
         return [declaration]
     return [getattr(declaration, "initial", None), declaration.domain if isinstance(declaration, Map) else None]
 
 
 def bounded(rule: Rule, model: Any, initial: Mapping[str, InitialValues]) -> Rule:
-    """A fault with what bounds it and what it is counted in; any other rule as it is.
+    """Attach the budget parameter and counter to a fault; return other rules unchanged.
 
-    A variable of the model's own is taken for the counter only if it starts with the bound.
+    A variable of the model is accepted as the counter only if its initial value is the budget.
     """
     bound = bound_of(rule.name, model.declared_parameters)
     if rule.kind is not RuleKind.FAULT or rule.function is None or bound is None:
         return rule
-    most, counter = model.parameters[bound], f"{bound}_left"
-    if most == 0 and is_on_request(type(model), bound):
+    budget, counter = model.parameters[bound], f"{bound}_left"
+    if budget == 0 and is_on_request(type(model), bound):
         return rule
-    is_counted = most != UNLIMITED and counter in initial and initial[counter].listed == (most,)
+    is_counted = budget != UNLIMITED and counter in initial and initial[counter].listed == (budget,)
     if rule.name in model.rule_names and counts_itself(type(model), rule.name, bound):
         return replace(rule, bound=bound) if is_counted and _is_declared(model, counter) else rule
     if not is_counted:
-        return replace(rule, bound=bound) if most == UNLIMITED else rule
-    is_shared = rule.function.__module__.startswith("conclave.language.")  # these count themselves
-    return replace(rule, bound=bound, is_bounded=True, counter=None if is_shared else counter)
+        return replace(rule, bound=bound) if budget == UNLIMITED else rule
+    is_builtin = rule.function.__module__.startswith("conclave.language.")  # Built-in faults count themselves.
+    return replace(rule, bound=bound, is_bounded=True, counter=None if is_builtin else counter)
 
 
 def _is_declared(model: Any, counter: str) -> bool:

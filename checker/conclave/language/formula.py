@@ -1,8 +1,8 @@
 """Temporal formulas as Python objects.
 
-Linear time speaks about every fair run: ``eventually``, ``always``, ``until`` and so on. Branching time
-speaks about what can still happen: ``EF``, ``AG``, ``recoverable`` and so on. Formulas combine with ``&``,
-``|``, ``~``; wherever a formula is expected, the name of a predicate or a predicate itself may stand too.
+LTL operators (``eventually``, ``always``, ``until``, ...) quantify over all fair runs. CTL operators (``EF``, ``AG``,
+``recoverable``, ...) quantify over the possible continuations of a state. Formulas combine with ``&``, ``|`` and ``~``.
+A predicate or its name is accepted wherever a formula is expected.
 """
 
 from __future__ import annotations
@@ -16,14 +16,14 @@ from conclave.base.errors import UsageError
 from conclave.language.loop_variables import bind_loop_variables
 
 OR = " or "
-"""Between the names of steps of which any will do."""
+"""Separates alternative step names in a ``StepAtom``."""
 
 Predicate: TypeAlias = Callable[..., Any]
 Claim: TypeAlias = Union["Combined", str, bool, Predicate]
 
 
 class Combined:
-    """What ``&``, ``|`` and ``~`` make formulas of."""
+    """Base of everything that ``&``, ``|`` and ``~`` turn into a formula."""
 
     __slots__ = ()
 
@@ -50,36 +50,35 @@ class Combined:
 
 
 class Method(Combined):
-    """A method of a model while formulas are made: ``~self.is_lit`` is one. It can still be called."""
+    """A callable proxy for a model's method while formulas are built, so that ``~self.is_lit`` is a formula."""
 
     def __init__(self, model: object, function: FunctionType) -> None:
         self.__func__ = function
         self.__name__ = function.__name__
         self._model = model
 
-    def __call__(self, *arguments: Any, **named: Any) -> Any:
-        return self.__func__(self._model, *arguments, **named)
+    def __call__(self, *arguments: Any, **keywords: Any) -> Any:
+        return self.__func__(self._model, *arguments, **keywords)
 
     def __eq__(self, other: object) -> NoReturn:
         raise UsageError(f"{self.__name__} is compared, and not what it returns: write a method that compares")
 
 
 class Formula(Combined):
-    """Base of all formulas: immutable, hashable, printed as they are written."""
+    """Base of all formulas, which are immutable and hashable, and print as source code."""
 
     __slots__ = ()
 
     @property
     def parts(self) -> tuple[Formula, ...]:
-        """The formulas that this one is directly made of."""
         return ()
 
     def rebuild(self, *parts: Formula) -> Formula:
-        """The same formula with other parts."""
+        """Return a formula with the same operator and the given subformulas."""
         return type(self)(*parts)
 
     def walk(self) -> Iterator[Formula]:
-        """This formula and everything in it, outermost first."""
+        """Yield all subformulas in preorder, starting with this one."""
         yield self
         for part in self.parts:
             yield from part.walk()
@@ -87,8 +86,6 @@ class Formula(Combined):
 
 @dataclass(frozen=True)
 class Constant(Formula):
-    """True or false everywhere."""
-
     value: bool
 
     def rebuild(self, *parts: Formula) -> Formula:
@@ -100,9 +97,11 @@ class Constant(Formula):
 
 @dataclass(frozen=True)
 class Atom(Formula):
-    """A predicate over states: a name, and where it was given by one, the Python function.
+    """An atomic proposition: a named state predicate.
 
-    arguments: what the function takes after the model. otherwise: what a reader is told where it does not hold.
+    predicate: the Python function, if one was given.
+    arguments: passed to the function after the model.
+    otherwise: text that reports show for states in which the predicate is false.
     """
 
     name: str
@@ -119,7 +118,7 @@ class Atom(Formula):
 
 @dataclass(frozen=True)
 class StepAtom(Formula):
-    """True at a moment of a run where a step named so is taken next."""
+    """True at a position of a run if the next step has this name."""
 
     name: str
 
@@ -132,8 +131,6 @@ class StepAtom(Formula):
 
 @dataclass(frozen=True)
 class Unary(Formula):
-    """A formula with one part."""
-
     of: Formula
 
     @property
@@ -143,8 +140,6 @@ class Unary(Formula):
 
 @dataclass(frozen=True)
 class Binary(Formula):
-    """A formula with two parts."""
-
     left: Formula
     right: Formula
 
@@ -154,85 +149,77 @@ class Binary(Formula):
 
 
 class Not(Unary):
-    """Not."""
-
     def __str__(self) -> str:
         return f"~{_tight(self.of)}"
 
 
 class And(Binary):
-    """Both."""
-
     def __str__(self) -> str:
         return f"{_tight(self.left, And)} & {_tight(self.right, And)}"
 
 
 class Or(Binary):
-    """One or the other, or both."""
-
     def __str__(self) -> str:
         return f"{_tight(self.left, Or)} | {_tight(self.right, Or)}"
 
 
 class Implies(Binary):
-    """If the left, then the right."""
-
     def __str__(self) -> str:
         return f"implies({self.left}, {self.right})"
 
 
 class LinearUnary(Unary):
-    """An operator of linear time on one formula."""
+    """A unary LTL operator."""
 
 
 class LinearBinary(Binary):
-    """An operator of linear time on two formulas."""
+    """A binary LTL operator."""
 
 
 class Next(LinearUnary):
-    """In the next state."""
+    """X p"""
 
     def __str__(self) -> str:
         return f"next_({self.of})"
 
 
 class Eventually(LinearUnary):
-    """Now or later."""
+    """F p"""
 
     def __str__(self) -> str:
         return f"eventually({self.of})"
 
 
 class Always(LinearUnary):
-    """From now on for ever."""
+    """G p"""
 
     def __str__(self) -> str:
         return f"always({self.of})"
 
 
 class Until(LinearBinary):
-    """The right comes, and up to then the left holds."""
+    """p U q"""
 
     def __str__(self) -> str:
         return f"until({self.left}, {self.right})"
 
 
 class WeakUntil(LinearBinary):
-    """Until, or the left holds for ever."""
+    """p W q, that is, (p U q) or G p."""
 
     def __str__(self) -> str:
         return f"weak_until({self.left}, {self.right})"
 
 
 class Release(LinearBinary):
-    """The right holds up to and including the moment when the left holds too, or for ever."""
+    """p R q, the dual of until."""
 
     def __str__(self) -> str:
         return f"release({self.left}, {self.right})"
 
 
 class LeadsTo(LinearBinary):
-    """Always: if the left, then eventually the right."""
+    """G (p implies F q)"""
 
     def __str__(self) -> str:
         return f"leads_to({self.left}, {self.right})"
@@ -240,7 +227,7 @@ class LeadsTo(LinearBinary):
 
 @dataclass(frozen=True)
 class Branching(Formula):
-    """Branching time: ``path`` is E (some run) or A (every run), ``operator`` one of X, F, G, U."""
+    """A CTL operator: the quantifier ``path`` is E or A, and ``operator`` is X, F, G or U."""
 
     path: str
     operator: str
@@ -261,30 +248,30 @@ TRUE = Constant(True)
 FALSE = Constant(False)
 
 
-def _tight(part: Formula, same: type[Formula] | None = None) -> str:
-    if isinstance(part, (And, Or)) and not (same is not None and isinstance(part, same)):
+def _tight(part: Formula, parent: type[Formula] | None = None) -> str:
+    if isinstance(part, (And, Or)) and not (parent is not None and isinstance(part, parent)):
         return f"({part})"
     return str(part)
 
 
-def formula(claim: Claim) -> Formula:
-    """A claim as a formula: a formula itself, a truth value, the name of a predicate, or a predicate."""
-    if isinstance(claim, Formula):
-        return claim
-    if isinstance(claim, bool):
-        return Constant(claim)
-    if isinstance(claim, str) or callable(claim):
-        return atom(claim)
-    raise UsageError(f"{claim!r} is no formula: write a formula, the name of a predicate or a function over the model")
+def formula(source: Claim) -> Formula:
+    """Convert a Boolean, a predicate or a predicate's name to a formula; return a formula unchanged."""
+    if isinstance(source, Formula):
+        return source
+    if isinstance(source, bool):
+        return Constant(source)
+    if isinstance(source, str) or callable(source):
+        return atom(source)
+    raise UsageError(f"{source!r} is no formula: write a formula, the name of a predicate or a function over the model")
 
 
 def atom(
     predicate: str | Predicate, name: str | None = None, arguments: Sequence[Any] = (), otherwise: str = ""
 ) -> Atom:
-    """A predicate over states, by its name or as a function over the model (with a readable name).
+    """A state predicate, given by its name or as a function of the model (with a readable name).
 
-    ``atom(follows, arguments=(2,))`` is ``follows(model, 2)``. otherwise: what to tell a reader where the predicate
-    does not hold, such as "no live node leads". A loop variable in the function keeps the value that it has now.
+    ``atom(follows, arguments=(2,))`` is ``follows(model, 2)``. ``otherwise`` is the text that reports show if the
+    predicate is false, such as "no live node leads". Loop variables in the function keep their current values.
     """
     if isinstance(predicate, str):
         if arguments:
@@ -322,9 +309,9 @@ def _check_arguments(predicate: FunctionType, given: int) -> None:
 
 
 def step(*names: str) -> Formula:
-    """A step with one of these names is taken next; false in a terminal state.
+    """The next step has one of these names; false in a terminal state.
 
-    A name is that of a rule (``crash``), with some of its arguments if wanted (``crash(i=0)``).
+    A name is a rule (``crash``), optionally with some of its arguments (``crash(i=0)``).
     """
     if not names:
         raise UsageError("say which step: step('crash'), or step('lose', 'duplicate') for one of several")
@@ -337,7 +324,7 @@ def eventually(p: Claim) -> Formula:
 
 
 def always(p: Claim) -> Formula:
-    """p holds in every moment of every fair run."""
+    """p holds in every state of every fair run."""
     return Always(formula(p))
 
 
@@ -357,17 +344,17 @@ def leads_to(p: Claim, q: Claim) -> Formula:
 
 
 def until(p: Claim, q: Claim) -> Formula:
-    """q comes, and p holds in every moment before."""
+    """q eventually holds, and p holds in every state before that."""
     return Until(formula(p), formula(q))
 
 
 def weak_until(p: Claim, q: Claim) -> Formula:
-    """p holds in every moment before q; q need not come."""
+    """p holds in every state before q first holds; q need never hold."""
     return WeakUntil(formula(p), formula(q))
 
 
 def release(p: Claim, q: Claim) -> Formula:
-    """q holds up to and including the first moment of p; p need not come."""
+    """q holds up to and including the first state in which p holds; p need never hold."""
     return Release(formula(p), formula(q))
 
 
@@ -387,7 +374,7 @@ def recoverable(p: Claim) -> Formula:
 
 
 def EX(p: Claim) -> Formula:
-    """Some next state has p."""
+    """p holds in some next state."""
     return Branching("E", "X", (formula(p),))
 
 
@@ -402,12 +389,12 @@ def EG(p: Claim) -> Formula:
 
 
 def EU(p: Claim, q: Claim) -> Formula:
-    """Some run has p until q."""
+    """On some run, p holds until q does."""
     return Branching("E", "U", (formula(p), formula(q)))
 
 
 def AX(p: Claim) -> Formula:
-    """Every next state has p."""
+    """p holds in every next state."""
     return Branching("A", "X", (formula(p),))
 
 
@@ -422,52 +409,47 @@ def AG(p: Claim) -> Formula:
 
 
 def AU(p: Claim, q: Claim) -> Formula:
-    """Every run, fair or not, has p until q."""
+    """On every run, fair or not, p holds until q does."""
     return Branching("A", "U", (formula(p), formula(q)))
 
 
-def is_linear(claim: Formula) -> bool:
-    """Whether an operator of linear time or a step occurs."""
-    return any(isinstance(part, (LinearUnary, LinearBinary, StepAtom)) for part in claim.walk())
+def is_linear(formula: Formula) -> bool:
+    """Return whether the formula contains an LTL operator or a step atom."""
+    return any(isinstance(part, (LinearUnary, LinearBinary, StepAtom)) for part in formula.walk())
 
 
-def is_branching(claim: Formula) -> bool:
-    """Whether an operator of branching time occurs.
-
-    Raises ``UsageError`` where linear and branching time are mixed.
-    """
-    branching = [part for part in claim.walk() if isinstance(part, Branching)]
-    if branching and is_linear(claim):
+def is_branching(formula: Formula) -> bool:
+    """Return whether the formula contains a CTL operator; raise ``UsageError`` if it mixes LTL and CTL."""
+    ctl_parts = [part for part in formula.walk() if isinstance(part, Branching)]
+    if ctl_parts and is_linear(formula):
         raise UsageError(
-            f"{claim} mixes linear and branching time, which has no procedure here: state the part about all "
-            f"fair runs (eventually, leads_to, step) and the part about what can happen ({branching[0]}) "
+            f"{formula} mixes linear and branching time, which has no procedure here: state the part about all "
+            f"fair runs (eventually, leads_to, step) and the part about what can happen ({ctl_parts[0]}) "
             "as two properties"
         )
-    return bool(branching)
+    return bool(ctl_parts)
 
 
-def is_about_reaching(claim: Formula) -> bool:
-    """Whether of branching time nothing occurs but what can be reached: where a state may stay makes no difference."""
-    reaching = {("E", "F"), ("A", "G"), ("E", "U")}
-    return all((part.path, part.operator) in reaching for part in claim.walk() if isinstance(part, Branching))
+def is_about_reaching(formula: Formula) -> bool:
+    """Return whether all CTL operators are EF, AG or EU, which self-loops cannot affect."""
+    allowed = {("E", "F"), ("A", "G"), ("E", "U")}
+    return all((part.path, part.operator) in allowed for part in formula.walk() if isinstance(part, Branching))
 
 
-def is_propositional(claim: Formula) -> bool:
-    """Whether the formula speaks of one state alone."""
-    return not is_linear(claim) and not is_branching(claim)
+def is_propositional(formula: Formula) -> bool:
+    return not is_linear(formula) and not is_branching(formula)
 
 
-def atoms_of(claim: Formula) -> dict[str, Atom]:
-    """The predicates in a formula by name. Raises ``UsageError`` where one name means two predicates."""
-    found: dict[str, Atom] = {}
-    for part in claim.walk():
-        if isinstance(part, Atom) and found.setdefault(part.name, part) != part:
+def atoms_of(formula: Formula) -> dict[str, Atom]:
+    """Return the formula's atoms by name; raise ``UsageError`` if two different predicates share a name."""
+    atoms: dict[str, Atom] = {}
+    for part in formula.walk():
+        if isinstance(part, Atom) and atoms.setdefault(part.name, part) != part:
             raise UsageError(
                 f"two different predicates are called '{part.name}': give one another name with atom(predicate, name)"
             )
-    return found
+    return atoms
 
 
-def steps_of(claim: Formula) -> tuple[str, ...]:
-    """The names of the steps in a formula, each once."""
-    return tuple(dict.fromkeys(part.name for part in claim.walk() if isinstance(part, StepAtom)))
+def steps_of(formula: Formula) -> tuple[str, ...]:
+    return tuple(dict.fromkeys(part.name for part in formula.walk() if isinstance(part, StepAtom)))

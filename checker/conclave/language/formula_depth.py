@@ -1,4 +1,4 @@
-"""How deep a formula may be: whatever reads one recurses over it."""
+"""Limits the nesting depth of formulas, since all their consumers are recursive."""
 
 from __future__ import annotations
 
@@ -7,13 +7,12 @@ from conclave.base.stack import make_room
 from conclave.language.formula import Formula
 
 DEEPEST = 1000
-"""Operators within each other."""
 
 
-def not_too_deep(claim: Formula) -> Formula:
-    """The formula, with room on Python's stack to read it; raises ``UsageError`` if it is too deep."""
-    level, depth = [claim], 0
-    while level := list({id(part): part for one in level for part in one.parts}.values()):
+def not_too_deep(formula: Formula) -> Formula:
+    """Return ``formula`` after raising the recursion limit for it; raise ``UsageError`` if it is too deep."""
+    level, depth = [formula], 0
+    while level := list({id(part): part for parent in level for part in parent.parts}.values()):
         depth += 1
         if depth > DEEPEST:
             raise UsageError(
@@ -22,4 +21,4 @@ def not_too_deep(claim: Formula) -> Formula:
             )
     if depth > DEEPEST // 10:
         make_room()
-    return claim
+    return formula

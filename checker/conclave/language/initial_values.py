@@ -1,4 +1,4 @@
-"""The initial values of variables: listed one by one, or so many that they are only described."""
+"""The sets of initial values of variables, either listed or described symbolically."""
 
 from __future__ import annotations
 
@@ -18,12 +18,10 @@ from conclave.language.types import Plain, Type
 from conclave.language.values import lower
 
 MOST_WAYS = 10_000
-"""Initial values of a variable whose parts are declared with several each."""
+"""Maximum number of initial values that are enumerated for a union or a product of parts."""
 
 
 class InitialKind(Enum):
-    """How the initial values of a variable are given."""
-
     LISTED = "listed"
     PERMUTATIONS = "permutations"
     ANYTHING = "anything"
@@ -47,7 +45,6 @@ class InitialValues:
 
     @property
     def count(self) -> int:
-        """How many there are."""
         if self.kind is InitialKind.LISTED:
             return len(self.listed)
         if self.kind is InitialKind.ANYTHING:
@@ -57,11 +54,10 @@ class InitialValues:
 
     @property
     def one(self) -> InitialValues:
-        """The first of them alone."""
         return InitialValues(InitialKind.LISTED, self.type, (next(iter(self)),))
 
     def __contains__(self, value: Plain) -> bool:
-        """Whether the variable may start with a value of its type, however many there are."""
+        """Test membership without enumerating the values."""
         if self.kind is InitialKind.LISTED:
             return value in self.listed
         if not self.type.contains(value):
@@ -69,103 +65,102 @@ class InitialValues:
         return self.kind is InitialKind.ANYTHING or (isinstance(value, tuple) and len(set(value)) == len(value))
 
 
-def initial_values(of: Type, initial: Any, model: Any) -> InitialValues:
-    """The initial values of a variable of type ``of`` that its declaration's ``initial=`` means.
-
-    Raises ``ModelMistake`` or ``ModelFault`` where there are none such.
-    """
+def initial_values(typ: Type, initial: Any, model: Any) -> InitialValues:
+    """Evaluate the ``initial=`` argument of a variable; raise ``ModelMistake`` or ``ModelFault`` if it is invalid."""
     value = evaluate(initial, model.parameters, model)
-    if value is None and not isinstance(of, types.OptionalType):
-        return InitialValues(InitialKind.LISTED, of, (of.first,))
+    if value is None and not isinstance(typ, types.OptionalType):
+        return InitialValues(InitialKind.LISTED, typ, (typ.first,))
     if value is domains.Permutations:
-        if not isinstance(of, types.MapType):
+        if not isinstance(typ, types.MapType):
             raise ModelMistake("Permutations are for a Map", "use Anything or Among([...])")
-        if of.of.size < len(of.keys):
+        if typ.of.size < len(typ.keys):
             raise ModelMistake(
-                f"Permutations give each of {len(of.keys)} keys a value of its own; {of.of} has only {of.of.size}",
+                f"Permutations give each of {len(typ.keys)} keys a value of its own; {typ.of} has only {typ.of.size}",
                 "enlarge the type of the values",
             )
-        return InitialValues(InitialKind.PERMUTATIONS, of)
-    if value is domains.Anything and has_union(of):  # listed, so that no engine starts with what is no value
-        if of.size > MOST_WAYS:
-            raise ModelMistake(f"{of} has more than {MOST_WAYS} values to start with", "list some with Among([...])")
-        return InitialValues(InitialKind.LISTED, of, tuple(of.values()))
+        return InitialValues(InitialKind.PERMUTATIONS, typ)
+    if value is domains.Anything and has_union(typ):  # Enumerate, since not every combination of leaves is a value.
+        if typ.size > MOST_WAYS:
+            raise ModelMistake(f"{typ} has more than {MOST_WAYS} values to start with", "list some with Among([...])")
+        return InitialValues(InitialKind.LISTED, typ, tuple(typ.values()))
     if value is domains.Anything:
-        return InitialValues(InitialKind.ANYTHING, of)
+        return InitialValues(InitialKind.ANYTHING, typ)
     if isinstance(value, domains.Among):
         if not value.values:
             raise ModelMistake("Among([]) leaves no initial state", "list one value at least")
-        listed = dict.fromkeys(_fill(of, choice, model) for choice in value.values)
-        return InitialValues(InitialKind.LISTED, of, tuple(listed))
+        listed = dict.fromkeys(_fill(typ, choice, model) for choice in value.values)
+        return InitialValues(InitialKind.LISTED, typ, tuple(listed))
     if isinstance(value, domains.Initial):
         raise ModelMistake(f"{value!r} is no initial value", "use Permutations, Anything or Among([...])")
-    return InitialValues(InitialKind.LISTED, of, (_fill(of, value, model),))
+    return InitialValues(InitialKind.LISTED, typ, (_fill(typ, value, model),))
 
 
-def declared_values(of: Type, declared: Domain[Any], model: Any) -> InitialValues:
-    """The initial values that a declaration of type ``of`` means; what it does not say, declarations inside of it may.
+def declared_values(typ: Type, decl: Domain[Any], model: Any) -> InitialValues:
+    """Return the initial values of a declaration, falling back on those of the declarations nested in it.
 
-    Raises as ``initial_values`` does.
+    Raises the same errors as ``initial_values``.
     """
-    initial = getattr(declared, "initial", None)
-    if initial is None and isinstance(declared, domains.Variable):
-        return declared_values(of, declared.of, model)
+    initial = getattr(decl, "initial", None)
+    if initial is None and isinstance(decl, domains.Variable):
+        return declared_values(typ, decl.of, model)
     parts: list[InitialValues] = []
-    if initial is None and isinstance(declared, domains.Map) and isinstance(of, types.MapType):
-        parts = [declared_values(of.of, declared.of, model)] * len(of.keys)
-    elif isinstance(declared, domains.Record) and isinstance(of, types.RecordType) and not isinstance(of, UnionType):
-        given = declared.defaults if isinstance(declared, domains.ClassRecord) else {}
+    if initial is None and isinstance(decl, domains.Map) and isinstance(typ, types.MapType):
+        parts = [declared_values(typ.of, decl.of, model)] * len(typ.keys)
+    elif isinstance(decl, domains.Record) and isinstance(typ, types.RecordType) and not isinstance(typ, UnionType):
+        defaults = decl.defaults if isinstance(decl, domains.ClassRecord) else {}
         parts = [
-            initial_values(its, given[name], model) if name in given else declared_values(its, field, model)
-            for (name, field), its in zip(declared.fields.items(), of.types, strict=True)
+            initial_values(part_type, defaults[name], model)
+            if name in defaults
+            else declared_values(part_type, field, model)
+            for (name, field), part_type in zip(decl.fields.items(), typ.types, strict=True)
         ]
     if not parts:
-        found = initial_values(of, initial, model)
-        if found.kind is not InitialKind.LISTED:
-            domains.listed(declared, "a variable that starts with any value")
-        return found
+        values = initial_values(typ, initial, model)
+        if values.kind is not InitialKind.LISTED:
+            domains.listed(decl, "a variable that starts with any value")
+        return values
     if all(part.kind is InitialKind.ANYTHING for part in parts):
-        return InitialValues(InitialKind.ANYTHING, of)
+        return InitialValues(InitialKind.ANYTHING, typ)
     if math.prod(part.count for part in parts) > MOST_WAYS:
         raise ModelMistake(
-            f"the parts of {of} start in more than {MOST_WAYS} ways", "give initial= for the whole variable"
+            f"the parts of {typ} start in more than {MOST_WAYS} ways", "give initial= for the whole variable"
         )
-    return InitialValues(InitialKind.LISTED, of, tuple(product(*parts)))
+    return InitialValues(InitialKind.LISTED, typ, tuple(product(*parts)))
 
 
-def _fill(of: Type, value: Any, model: Any) -> Plain:
-    """The plain value. For a map: a mapping with every key, a list with a value for each key, or one value for all."""
+def _fill(typ: Type, value: Any, model: Any) -> Plain:
+    """Convert to a plain value. A map accepts a mapping, a sequence with one value per key, or one value for all."""
     value = evaluate(value, model.parameters)
     if isinstance(value, domains.Initial):
         raise ModelMistake(
             f"{value!r} inside of an initial value",
             "give it for the whole variable; list other combinations with Among([...])",
         )
-    if not isinstance(of, types.MapType):
+    if not isinstance(typ, types.MapType):
         if isinstance(value, list | tuple) and not hasattr(value, "_fields"):
             value = [evaluate(part, model.parameters) for part in value]
-        return lower(of, value)
+        return lower(typ, value)
     if isinstance(value, Mapping):
-        missing = [key for key in of.keys if key not in value]
-        unknown = [key for key in value if key not in of.keys]
+        missing = [key for key in typ.keys if key not in value]
+        unknown = [key for key in value if key not in typ.keys]
         if missing or unknown:
-            wrong = f"no value for {of.domain.show(missing[0])}" if missing else f"{unknown[0]!r} is no key"
-            raise ModelMistake(f"{wrong} of {of}", "give a value for every key of the map, and for no other")
-        return tuple(_fill(of.of, value[key], model) for key in of.keys)
-    if isinstance(value, list | tuple) and _is_one_for_each(of, value):
-        if len(value) != len(of.keys):
-            raise ModelMistake(f"{len(value)} values for the {len(of.keys)} keys of {of}", "give one for each key")
-        return tuple(_fill(of.of, part, model) for part in value)
-    return (_fill(of.of, value, model),) * len(of.keys)
+            problem = f"no value for {typ.domain.show(missing[0])}" if missing else f"{unknown[0]!r} is no key"
+            raise ModelMistake(f"{problem} of {typ}", "give a value for every key of the map, and for no other")
+        return tuple(_fill(typ.of, value[key], model) for key in typ.keys)
+    if isinstance(value, list | tuple) and _is_one_for_each(typ, value):
+        if len(value) != len(typ.keys):
+            raise ModelMistake(f"{len(value)} values for the {len(typ.keys)} keys of {typ}", "give one for each key")
+        return tuple(_fill(typ.of, part, model) for part in value)
+    return (_fill(typ.of, value, model),) * len(typ.keys)
 
 
-def _is_one_for_each(of: types.MapType, value: list[Any] | tuple[Any, ...]) -> bool:
-    """Whether a sequence lists the elements of a map of this type, rather than being a value of each."""
-    inner = of.of
+def _is_one_for_each(typ: types.MapType, value: list[Any] | tuple[Any, ...]) -> bool:
+    """Return whether a sequence lists one value per key, rather than being the value of every key."""
+    inner = typ.of
     while isinstance(inner, types.OptionalType | types.MapType):
         inner = inner.of
     if isinstance(inner, ClassType | UnionType) and isinstance(value, tuple):
         return not hasattr(value, "_fields") and getattr(inner, "cls", None) is not tuple
     if not isinstance(inner, types.BagType | types.FifoType):
         return True
-    return len(value) == len(of.keys) and all(isinstance(part, list | tuple) for part in value)
+    return len(value) == len(typ.keys) and all(isinstance(part, list | tuple) for part in value)

@@ -1,4 +1,4 @@
-"""Why a property holds for every number of nodes, in the words of who knows the algorithm: lemmas and measures."""
+"""Proof hints for every number of nodes: lemmas (auxiliary invariants) and measures (ranking functions)."""
 
 from __future__ import annotations
 
@@ -20,12 +20,12 @@ def lemma(function: F) -> F: ...
 @overload
 def lemma(*, proves: str | Sequence[str]) -> Callable[[F], F]: ...
 def lemma(function: Any = None, *more: Any, proves: str | Sequence[str] = ()) -> Any:
-    """What is true in every reachable state, for proofs: a method that returns a truth value.
+    """Mark a Boolean method as an auxiliary invariant for proofs.
 
-    A proof for every number of nodes (``--engine every-n``) may rest on it once it is proved as well. Otherwise it is
-    asked only by name, like a property: what is always to be checked is an ``@invariant``.
+    A proof for every number of nodes (``--engine every-n``) can use the lemma after proving it. Otherwise it is checked
+    only if it is requested by name; use ``@invariant`` for a property that is always checked.
 
-    ``@lemma(proves="termination")``: only proofs of this property use it; several names are possible.
+    ``@lemma(proves="termination")`` restricts it to proofs of that property. Several names are allowed.
     """
     if function is not None and (more or proves or not hasattr(function, "__code__")):
         raise mistake_here("@lemma is put on a method", 'write @lemma, or @lemma(proves="termination")')
@@ -39,25 +39,23 @@ def lemma(function: Any = None, *more: Any, proves: str | Sequence[str] = ()) ->
     return decorate if function is None else decorate(function)
 
 
-def lemmas_for(model: Model, about: str) -> list[str]:
-    """The names of the lemmas that proofs of a property may use."""
-    return [name for name, proves in _proves(model) if not proves or about in proves]
+def lemmas_for(model: Model, property_name: str) -> list[str]:
+    """Return the names of the lemmas that a proof of the property may use."""
+    return [name for name, proves in _proves(model) if not proves or property_name in proves]
 
 
-def is_explained(model: Model, about: str) -> bool:
-    """Whether a lemma names a property as one that it proves."""
-    return any(about in proves for _, proves in _proves(model))
+def is_explained(model: Model, property_name: str) -> bool:
+    return any(property_name in proves for _, proves in _proves(model))
 
 
-def check_what_lemmas_prove(model: Model, known: Collection[str]) -> None:
-    """Raises ``ModelMistake`` where a lemma names a property that there is not."""
+def check_what_lemmas_prove(model: Model, properties: Collection[str]) -> None:
     for name, proves in _proves(model):
-        for about in proves:
-            if about not in known:
-                close = difflib.get_close_matches(about, known, n=1)
-                remedy = f"did you mean {close[0]!r}?" if close else f"there are {', '.join(known)}"
-                place = position_of(getattr(type(model), name))
-                raise ModelMistake(f"the lemma {name} proves {about!r}, which is no property", remedy, place)
+        for property_name in proves:
+            if property_name not in properties:
+                close = difflib.get_close_matches(property_name, properties, n=1)
+                remedy = f"did you mean {close[0]!r}?" if close else f"there are {', '.join(properties)}"
+                position = position_of(getattr(type(model), name))
+                raise ModelMistake(f"the lemma {name} proves {property_name!r}, which is no property", remedy, position)
 
 
 def _proves(model: Model) -> Iterator[tuple[str, Sequence[str]]]:
@@ -72,14 +70,14 @@ def measure(function: G, /) -> G: ...
 @overload
 def measure(*, in_order: bool) -> Callable[[G], G]: ...
 def measure(*bare: Any, in_order: bool = False) -> Any:
-    """What runs out, so that no run goes on forever: a method of nodes that returns a truth value or a number.
+    """Mark a method of nodes, Boolean or numeric, as a ranking function for termination proofs.
 
-    A proof for every number of nodes of a temporal property, such as ``termination``, shows that each step lowers a
-    measure: for some nodes it falls, and for none it rises. A model may have several, the most important first: a step
-    that lowers one may raise those after it.
+    To prove a temporal property such as ``termination`` for every number of nodes, Conclave shows that each step
+    decreases a measure for some nodes and increases it for none. Several measures are ordered lexicographically: a step
+    that decreases one may increase those that are declared after it.
 
-    ``in_order=True``: the nodes of the first argument are compared one after the other, the lowest first. A step that
-    lowers the measure for one node may raise it for higher ones.
+    With ``in_order=True``, the nodes of the first argument are ordered lexicographically too: a step that decreases the
+    measure of one node may increase it for higher nodes.
     """
     if bare and (len(bare) > 1 or in_order or not hasattr(bare[0], "__code__")):
         raise mistake_here("@measure is put on a method", "write @measure, or @measure(in_order=True)")
@@ -93,11 +91,10 @@ def measure(*bare: Any, in_order: bool = False) -> Any:
 
 
 def ever(*values: Any) -> Iterable[Any]:
-    """All values that a variable of a node has had so far, without None: ``for vote in ever(self.vote[i])``.
+    """All values except None that a node's variable has held so far: ``for vote in ever(self.vote[i])``.
 
-    Of several variables, what they had at the same time, as a record with their names: ``vote.term`` and
-    ``vote.voted_for`` for a ``vote in ever(self.term[i], self.voted_for[i])``.
-
-    Only proofs for every number of nodes know what was held in earlier states.
+    With several variables, each value is a record of what they held simultaneously, as in ``vote.term`` and
+    ``vote.voted_for`` for ``vote in ever(self.term[i], self.voted_for[i])``. Only proofs for every number of nodes keep
+    this history.
     """
     raise ModelMistake("ever(...) is about earlier states, which a state does not store", "use --engine every-n")

@@ -1,4 +1,4 @@
-"""``UnreliableLinks``: parameters for networks that lose, double and reorder. A mix-in for any model with networks."""
+"""``UnreliableLinks``: a mix-in with parameters for message loss, duplication and reordering."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from conclave.language.params import Param
 
 
 class NoEffect(UsageError):
-    """A parameter is given that the model would not notice."""
+    """Raised for a parameter value that would have no effect on the model."""
 
     def __init__(self, parameter: str, message: str) -> None:
         super().__init__(parameter, message)
@@ -26,13 +26,13 @@ class NoEffect(UsageError):
 class UnreliableLinks(Model):
     """Parameters for links that lose, duplicate and reorder messages.
 
-    A model hands them to its network::
+    A model passes them to its network::
 
         net = Network(Node, carries=Message, capacity=4, order=UnreliableLinks.order,
                       losses=UnreliableLinks.losses, duplicates=UnreliableLinks.duplicates)
 
-    The network brings the rules ``lose`` and ``duplicate`` along; at bounds of zero there are none. A value that no
-    network and no rule takes notice of is refused.
+    The network adds the rules ``lose`` and ``duplicate``, unless their budgets are zero. A value that affects neither a
+    network nor a rule is rejected.
     """
 
     losses = Param(0, "messages lost in a run", least=0, unlimited=True)
@@ -40,43 +40,43 @@ class UnreliableLinks(Model):
     order = Param(FIFO, "order in which the messages of a link arrive")
 
     def check_environment(self) -> None:
-        """Refuse what would be reported as survived although it cannot happen."""
+        """Reject faults that cannot occur in this model, which would otherwise seem to tolerate them."""
         for name, harmless in (("losses", 0), ("duplicates", 0), ("order", FIFO)):
             parameter = self.declared_parameters.get(name)
             if parameter is None or self.parameters[name] in (harmless, parameter.default):
                 continue
             if not takes_notice(self, name, harmless):
                 owner = type(self).__name__
-                why = f"its network is not told: write Network(..., {name}={_mix_in(type(self))}.{name})"
+                remedy = f"its network is not told: write Network(..., {name}={_mix_in(type(self))}.{name})"
                 raise NoEffect(
                     name,
                     f"{name}={parameter.show(self.parameters[name])} has no effect on {owner}: "
-                    + (why if self.networks else "it has no network"),
+                    + (remedy if self.networks else "it has no network"),
                 )
 
 
-def takes_notice(model: Model, name: str, other: Any) -> bool:
-    """Whether a network or a method of a model's own would notice another value of a parameter."""
-    return is_mentioned(type(model), name) or _declared(model) != _declared(model, **{name: other})
+def takes_notice(model: Model, name: str, alternative: Any) -> bool:
+    """Return whether a declaration or a method of the model distinguishes the parameter from ``alternative``."""
+    return is_mentioned(type(model), name) or _declared(model) != _declared(model, **{name: alternative})
 
 
 def _mix_in(cls: type) -> str:
-    """What models of this kind call the class that has these parameters."""
+    """Return the name of the base class through which ``cls`` refers to the link parameters."""
     return next((base.__name__ for base in cls.__mro__ if base.__name__ == "Election"), UnreliableLinks.__name__)
 
 
-def _declared(model: Model, **others: Any) -> list[Any]:
-    """The variables and networks of a model, as they would be with other parameters."""
-    known = {**model.parameters, **others}
-    before, model.__dict__["parameters"] = model.parameters, known
+def _declared(model: Model, **overrides: Any) -> list[Any]:
+    """Resolve the model's variables and networks with some parameters overridden."""
+    parameters = {**model.parameters, **overrides}
+    original, model.__dict__["parameters"] = model.parameters, parameters
     try:
         return [
-            declared.links(known, model)
-            if isinstance(declared, Network)
-            else initial_values(declared.resolve(known, model), getattr(declared, "initial", None), model)
-            for declared in model.declared_variables.values()
+            declaration.links(parameters, model)
+            if isinstance(declaration, Network)
+            else initial_values(declaration.resolve(parameters, model), getattr(declaration, "initial", None), model)
+            for declaration in model.declared_variables.values()
         ]
-    except Exception:  # the model cannot do without the value
+    except Exception:  # The overrides are invalid, so the result must equal no other.
         return [object()]
     finally:
-        model.__dict__["parameters"] = before
+        model.__dict__["parameters"] = original

@@ -1,4 +1,4 @@
-"""Predicates that are made in a loop. Python looks a loop variable up at the call, when it has its last value."""
+"""Early binding of loop variables in predicates. Python's closures bind late, and would see only the last value."""
 
 from __future__ import annotations
 
@@ -26,10 +26,10 @@ _COPIES: WeakKeyDictionary[FunctionType, list[tuple[list[Any], FunctionType]]] =
 
 
 def bind_loop_variables(value: T, callers: tuple[FunctionType, ...] = ()) -> T:
-    """Return a function in which loop variables keep their current values; any other value is returned as it is.
+    """Return a copy of a function in which loop variables keep their current values; return other values as is.
 
-    This includes the functions that it refers to, and ``callers`` are those that have led here. Raises
-    ``ModelMistake`` if the iteration that made a function is over, so that the intended value is lost.
+    Functions that it refers to are bound recursively; ``callers`` is the recursion stack. Raise ``ModelMistake`` if the
+    iteration that created a function has ended, so that the intended value is lost.
     """
     if type(value) in (list, tuple, dict) and len(callers) < 8:
         for item in value.values() if isinstance(value, dict) else cast("list[Any]", value):
@@ -44,7 +44,7 @@ def bind_loop_variables(value: T, callers: tuple[FunctionType, ...] = ()) -> T:
     for name, cell in cells.items():
         try:
             current = cell.cell_contents
-        except ValueError:  # it is assigned later
+        except ValueError:  # The cell is assigned later.
             if name in loop_variables:
                 raise _late_binding(function, f"the loop variable {name}", name) from None
             continue
@@ -71,7 +71,7 @@ def _are_identical(first: list[Any], second: list[Any]) -> bool:
 
 
 def _loop_variables(function: FunctionType) -> Iterator[str]:
-    """Yield the variables of a function that a running loop assigns; refuse those of a finished iteration."""
+    """Yield the function's free variables that a running loop assigns; reject those of a finished iteration."""
     code = function.__code__
     is_method = "<" not in code.co_qualname and "." in code.co_qualname
     first_line = linecache.getline(code.co_filename, code.co_firstlineno, function.__globals__)
@@ -83,20 +83,18 @@ def _loop_variables(function: FunctionType) -> Iterator[str]:
         return
     definition = path[0]
     # A class that is defined in a loop may be checked within the same iteration.
-    around = list(takewhile(lambda node: not isinstance(node, ast.ClassDef), path[1:]))
+    outer = list(takewhile(lambda node: not isinstance(node, ast.ClassDef), path[1:]))
     frames = list(_frames_in(code.co_filename))
     for name in sorted({*code.co_freevars, *_global_names(code)}):
         is_global = name not in code.co_freevars
-        scopes = [
-            node for node in around if isinstance(node, ast.Module if is_global else _FUNCTIONS + _COMPREHENSIONS)
-        ]
+        scopes = [node for node in outer if isinstance(node, ast.Module if is_global else _FUNCTIONS + _COMPREHENSIONS)]
         scope = next((node for node in scopes if _binds(node, name)), None)
         owners = [frame for frame in frames if _owns(frame, name, is_global)]
         for loop in _loops(scope, name):
             is_running = any(_is_executing(frame, loop) for frame in owners)
-            if loop in around and _is_last_iteration(path, loop):
+            if loop in outer and _is_last_iteration(path, loop):
                 continue
-            if loop in around and not (is_running and any(_has_made(frame, function, definition) for frame in frames)):
+            if loop in outer and not (is_running and any(_has_made(frame, function, definition) for frame in frames)):
                 raise _late_binding(function, f"the loop variable {name}", name)
             if is_running and is_global:
                 raise _late_binding(function, f"the loop variable {name}", name)
@@ -115,7 +113,7 @@ def _late_binding(function: FunctionType, variable: str, name: str) -> ModelMist
     )
 
 
-# The source.
+# Static analysis of the source.
 
 
 @lru_cache(maxsize=8)
@@ -128,7 +126,7 @@ def _parents(source: str) -> dict[ast.AST, ast.AST]:
 
 @lru_cache(maxsize=256)
 def _path_to(code: CodeType, source: str) -> tuple[ast.AST, ...]:
-    """Return the definition of a function and all nodes around it, innermost first; nothing if it is not found."""
+    """Return a function's definition and its ancestors, innermost first; empty if it is not found."""
     parents, spans = _parents(source), [span for span in code.co_positions() if None not in span and span[3]]
     candidates = [
         node
@@ -163,7 +161,7 @@ def _global_names(code: CodeType) -> set[str]:
 
 
 def _same_scope(node: ast.AST) -> Iterator[ast.AST]:
-    """Yield the nodes below a node, except for the insides of nested scopes."""
+    """Yield the descendants of ``node``, without entering nested scopes."""
     for child in ast.iter_child_nodes(node):
         yield child
         if isinstance(child, _COMPREHENSIONS):
@@ -184,7 +182,6 @@ def _binds(node: ast.AST, name: str) -> bool:
 
 
 def _loops(scope: ast.AST | None, name: str) -> list[ast.AST]:
-    """Return the loops that assign a variable of a scope."""
     if scope is None or isinstance(scope, _COMPREHENSIONS):
         return [scope] if scope else []
     return [
@@ -199,7 +196,7 @@ def _loops(scope: ast.AST | None, name: str) -> list[ast.AST]:
 
 
 def _is_last_iteration(path: tuple[ast.AST, ...], loop: ast.AST) -> bool:
-    """Tell whether the block that defines a function always leaves the loop."""
+    """Return whether the block that defines a function always leaves the loop."""
     inside = path[: path.index(loop) + 1]
     statement = next((node for node in inside[:-1] if isinstance(node, ast.stmt)), None)
     if statement is None or any(isinstance(node, (ast.For, ast.While, *_FUNCTIONS)) for node in inside[1:-1]):
@@ -210,7 +207,7 @@ def _is_last_iteration(path: tuple[ast.AST, ...], loop: ast.AST) -> bool:
     return bool(block) and isinstance(block[-1], ast.Break | ast.Return) and not may_continue
 
 
-# The running code.
+# Inspection of the call stack.
 
 
 def _frames_in(file: str) -> Iterator[FrameType]:
@@ -234,7 +231,7 @@ def _is_executing(frame: FrameType, node: ast.AST) -> bool:
 
 
 def _has_made(frame: FrameType, function: FunctionType, definition: ast.AST) -> bool:
-    """Tell whether a function is from the current iteration: it is an argument of the running call, or has a name."""
+    """Return whether a function is fresh: it is an argument of the running call, or is bound to a local name."""
     if any(_is_executing(frame, decorator) for decorator in getattr(definition, "decorator_list", ())):
         return True
     if _contains(_instruction(frame), _span(definition)):

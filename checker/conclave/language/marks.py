@@ -1,4 +1,4 @@
-"""What decorators note on the methods of a model, and what becomes of it where a subclass says something else."""
+"""Marks that decorators put on a model's methods, and how subclasses inherit them."""
 
 from __future__ import annotations
 
@@ -24,9 +24,9 @@ STEP_PROPERTY = "__conclave_step_property__"
 REFINES = "__conclave_refines__"
 
 MARKED = "__conclave_marked__"
-"""Where a class keeps the names of its methods, by what they are marked as."""
+"""Class attribute that lists the names of the marked methods, by kind of mark."""
 WITHDRAWN = "__conclave_withdrawn__"
-"""Where a class keeps the members of its bases that it does not inherit; see ``additions``."""
+"""Class attribute that holds the base class members that are not inherited; see ``additions``."""
 
 _WORDS = {
     MARK: "a rule",
@@ -43,13 +43,13 @@ KINDS = tuple(_WORDS)
 
 
 def put_mark(function: F, kind: str, mark: object) -> F:
-    """Note on a function what it is; it can be one thing only."""
+    """Attach a mark to a function, which can have only one."""
     if not callable(function) or not hasattr(function, "__code__"):
         raise mistake_here(f"{function!r} is not a method", "put the decorator on a method of the model")
-    known = _marked(function)
-    if known is not None:
+    old = _marked(function)
+    if old is not None:
         name = getattr(function, "__name__", "it")
-        raise mistake_here(f"{name} is {_WORDS[known]} already", "write a method of its own, which may call this one")
+        raise mistake_here(f"{name} is {_WORDS[old]} already", "write a method of its own, which may call this one")
     if kind != MARK:
         function = bind_loop_variables(function)
     setattr(function, kind, mark)
@@ -57,31 +57,31 @@ def put_mark(function: F, kind: str, mark: object) -> F:
 
 
 def mark_of(cls: type, name: str) -> tuple[str, Any] | None:
-    """What a name in a class is marked as, and the mark; a method without one is what it overrides.
+    """Return the kind and the value of a member's mark. An unmarked override inherits the mark.
 
-    Raises ``ModelMistake`` where something that is asked or taken in a base would silently be so no longer.
+    Raise ``ModelMistake`` if the member would silently disable an inherited rule or property.
     """
-    found = [base.__dict__[name] for base in cls.__mro__ if name in base.__dict__ and not is_withdrawn(cls, base, name)]
-    for k, value in enumerate(found):
+    chain = [base.__dict__[name] for base in cls.__mro__ if name in base.__dict__ and not is_withdrawn(cls, base, name)]
+    for k, value in enumerate(chain):
         _refuse_wrapped(value, name)
         kind = _marked(value)
         if kind is not None:
             return kind, getattr(value, kind)
         if not isinstance(value, FunctionType):
-            if hidden := found[k + 1 :]:
-                _refuse_hiding(found[:k], value, hidden, name)
+            if hidden := chain[k + 1 :]:
+                _refuse_hiding(chain[:k], value, hidden, name)
             return None
     return None
 
 
 def marked_names(cls: type, kind: str) -> tuple[str, ...]:
-    """The methods of a model's class that are marked as one kind, in the order of their declaration."""
+    """Return the names of the methods with this kind of mark, in declaration order."""
     names: tuple[str, ...] = getattr(cls, MARKED, {}).get(kind, ())
     return names
 
 
 class MarkedNames:
-    """The same as an attribute of a class; unlike one that is assigned, it leaves a model's own of that name alone."""
+    """Non-data descriptor for ``marked_names``, so that a model's own attribute of that name takes precedence."""
 
     def __init__(self, kind: str) -> None:
         self._kind = kind
@@ -91,47 +91,46 @@ class MarkedNames:
 
 
 def is_withdrawn(cls: type, base: type, name: str) -> bool:
-    """Whether a model's class does not inherit what one of its bases has under a name."""
     return (base, name) in vars(cls).get(WITHDRAWN, ())
 
 
 def what_it_is(value: object) -> str:
-    """What a decorator has made of a function, such as "a rule"; empty if none has."""
+    """Describe a function's mark, such as "a rule"; empty if it has none."""
     kind = _marked(value)
     return "" if kind is None else _WORDS[kind]
 
 
 def _marked(value: object) -> str | None:
-    notes = vars(value) if isinstance(value, FunctionType) else None
-    return next((kind for kind in _WORDS if kind in notes), None) if notes else None
+    attributes = vars(value) if isinstance(value, FunctionType) else None
+    return next((kind for kind in _WORDS if kind in attributes), None) if attributes else None
 
 
 def _refuse_wrapped(value: object, name: str) -> None:
-    """A marked method inside of a property, a static method or a class method would never be looked at."""
+    """Reject a marked method inside a property, static method or class method, where it would be ignored."""
     if not isinstance(value, (property, staticmethod, classmethod)):
         return
-    inside: Any = value.fget if isinstance(value, property) else value.__func__
-    kind = _marked(inside)
+    function: Any = value.fget if isinstance(value, property) else value.__func__
+    kind = _marked(function)
     if kind is not None:
         raise ModelMistake(
             f"{name} is {_WORDS[kind]} and a {type(value).__name__} at once",
             f"take @{type(value).__name__} away",
-            position_of(inside),
+            position_of(function),
         )
 
 
 def _refuse_hiding(methods: list[FunctionType], value: object, hidden: list[Any], name: str) -> None:
-    """``name = None`` ends a rule or property; anything else that takes its name would do so unnoticed."""
-    until_none = takewhile(lambda other: other is not None, hidden)
-    ended = next((method for method in until_none if _marked(method) is not None), None)
-    if ended is None or (value is None and not methods):
+    """Reject a member that shadows a rule or property. Only ``name = None`` may remove one."""
+    until_none = takewhile(lambda member: member is not None, hidden)
+    shadowed = next((method for method in until_none if _marked(method) is not None), None)
+    if shadowed is None or (value is None and not methods):
         return
-    was = _WORDS[_marked(ended) or MARK]
+    description = _WORDS[_marked(shadowed) or MARK]
     if value is None:
-        problem = f"{name} was {was} until a class set it to None, and comes back without a decorator"
+        problem = f"{name} was {description} until a class set it to None, and comes back without a decorator"
         raise ModelMistake(problem, "write the decorator again, or choose another name", position_of(methods[0]))
     raise ModelMistake(
-        f"{name} is {was}, which something else of that name hides",
+        f"{name} is {description}, which something else of that name hides",
         f"choose another name, or write {name} = None in a class between to end it",
-        position_of(ended),
+        position_of(shadowed),
     )

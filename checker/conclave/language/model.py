@@ -50,11 +50,11 @@ __all__ = [
 class Model(Namespace):
     """Base of all models: a subclass declares parameters, types, variables, rules and properties.
 
-    Parameters (``n = Param(3, "nodes")``) come first, then types (capitalized: ``Node = Range(n)``), variables
-    (lower case: ``status = Map(Node, Status)``, ``round = Var(Range(8))``), then rules, properties and helper methods.
+    Parameters (``n = Param(3, "nodes")``) come first, then types (capitalized: ``Node = Range(n)``), variables (lower
+    case: ``status = Map(Node, Status)``, ``round = Var(Range(8))``), rules, properties and helper methods.
 
-    ``Model(n=4)`` binds the parameters (``UsageError`` for one that does not exist or does not fit) and
-    holds one state at a time, which rules read and write as attributes of ``self``.
+    ``Model(n=4)`` binds the parameters, and raises ``UsageError`` for an unknown or invalid one. An instance holds one
+    state at a time, which rules read and write as attributes of ``self``.
     """
 
     measure_names = MarkedNames(MEASURE)
@@ -62,7 +62,7 @@ class Model(Namespace):
     __has_check_environment__ = added("check_environment")
 
     counted: ClassVar[Mapping[str, str | tuple[str, ...]]] = {}
-    """What ``conclave chance`` counts besides messages and steps, and by which step: ``{"rounds": "draw(i=0)"}``."""
+    """Extra quantities for ``conclave chance``, each with the steps that it counts: ``{"rounds": "draw(i=0)"}``."""
 
     def __init_subclass__(cls, **keywords: Any) -> None:
         if "fair" in keywords:
@@ -72,7 +72,7 @@ class Model(Namespace):
 
     def __init__(self, **parameters: Any) -> None:
         cls, sizes = type(self), parameters.pop(SIZES, {})
-        read_declarations(cls, Model)  # again: a notebook may have given the class another rule since
+        read_declarations(cls, Model)  # A notebook may have added rules since the class was created.
         bind(self, parameters, sizes)
         _check_environment(self)
         for warning in (*overriding_warnings(cls), *addition_warnings(cls)):
@@ -87,42 +87,39 @@ class Model(Namespace):
         self.load(first)
 
     def check_environment(self) -> None:
-        """For what all models share: refuse parameters that have no effect on this one, with ``UsageError``."""
+        """Hook for the environment classes: raise ``UsageError`` for parameters that have no effect on this model."""
 
     def forget_party(self, party: int) -> None:
-        """What a party that is no node loses in a crash: override it to bring volatile variables to first values."""
+        """Called when an external process crashes. Override it to reset the volatile variables."""
 
     def wake_party(self, party: int) -> None:
-        """What a party that is no node does first after a restart, as part of that step."""
+        """Called as part of the step that restarts an external process."""
 
     def disconnect(self, node: Any, source: Any = None) -> None:
-        """Lose everything that is on its way to ``node``, on every network; or only what comes from ``source``."""
+        """Drop the messages in transit to ``node`` on every network; only those from ``source`` if it is given."""
         for name, links in self.networks.items():
             view = NetworkView(self, name, Slot(self._state, name))
-            for one in links.node if source is None else (source,):
-                if not links.leaves_out(one) and not links.leaves_out(node):
-                    view.drop(one, node)
+            for sender in links.node if source is None else (source,):
+                if not links.leaves_out(sender) and not links.leaves_out(node):
+                    view.drop(sender, node)
 
     def is_up(self, party: Any) -> bool:
-        """Whether a node or another party takes steps and gets messages.
-
-        Of a node ``is_alive`` says so, where the model has that.
-        """
+        """Return whether a node or external process is up. For a node, this is ``is_alive`` if the model has it."""
         if self.party_type is not None and party is None:
             raise ModelFault("None is not a node that could be up")
         if self.party_type is not None and party in self.party_type:
             return "party_is_up" not in self.variables or bool(self._read_variable("party_is_up")[party])
-        own: Any = self
-        return not hasattr(type(self), "is_alive") or bool(own.is_alive(party))
+        model: Any = self
+        return not hasattr(type(self), "is_alive") or bool(model.is_alive(party))
 
     def gets_through(self, source: Any, target: Any) -> bool:
-        """Whether what ``source`` sends now gets on its way to ``target``: ``reaches`` where the model says so."""
-        own: Any = self
-        return self.is_up(target) and (not hasattr(type(self), "reaches") or bool(own.reaches(source, target)))
+        """Return whether a message sent now enters the link: ``target`` is up, and ``reaches`` (if defined) holds."""
+        model: Any = self
+        return self.is_up(target) and (not hasattr(type(self), "reaches") or bool(model.reaches(source, target)))
 
 
 def _check_environment(model: Model) -> None:
-    """Call ``check_environment``; that of the environment, where the model has the name for something of its own."""
+    """Call ``check_environment``, bypassing a model's unrelated method of the same name."""
     owner: Any = type(model)
     if not model.__has_check_environment__:
         owner = next(base for base in owner.__mro__ if is_environment_class(base) and "check_environment" in vars(base))

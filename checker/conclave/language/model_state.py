@@ -1,4 +1,4 @@
-"""The state that a model holds at the moment, and the states in which it may start."""
+"""The current state of a model, and its initial states."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from conclave.language.source_places import mistake_of
 from conclave.language.types import Plain
 
 State = tuple[Plain, ...]
-"""A value for every variable, in the order of their declaration."""
+"""A value for every variable, in declaration order."""
 
 
 class _NoState(dict[str, Plain]):
@@ -29,69 +29,68 @@ class ModelState(BoundModel):
 
     _state: dict[str, Plain]
     _sent: list[tuple[str, Plain, Plain, Plain, bool]]
-    """Messages sent since the list was last emptied: network, source, target, message, and whether it vanished."""
+    """Log of sent messages: network, source, target, message, and whether it was dropped at once."""
 
     def is_initial(self, state: State) -> bool:
-        """Whether a state is an initial one; they need not be listed for that."""
+        """Return whether ``state`` is initial, without enumerating the initial states."""
         values = self.initial_values.values()
-        is_allowed = len(state) == len(values) and all(value in of for value, of in zip(state, values, strict=True))
+        is_allowed = len(state) == len(values) and all(value in init for value, init in zip(state, values, strict=True))
         return is_allowed and self.may_start(state)
 
     def initial_states(self, by: Collection[str] | None = None) -> Iterator[State]:
-        """Every initial state, in order; or one for all that only differ in other variables than ``by``."""
+        """Yield the initial states in order. Variables that are not in ``by`` (if given) take only one value."""
         values = self.initial_values.items()
         return filter(self.may_start, _combinations([v if by is None or name in by else v.one for name, v in values]))
 
     def may_start(self, state: State) -> bool:
-        """Whether every initial condition holds in a state; raises ``ModelMistake`` where one cannot be told."""
+        """Return whether all initial conditions hold in ``state``; raise ``ModelMistake`` if one raises."""
         if not self.initial_names:
             return True
         keep_going()
-        before = self._state
+        saved = self._state
         self.load(state)
         try:
-            return False not in [getattr(self, name)() for name in self.initial_names]  # all: each may go wrong
-        except Exception as problem:
-            values = ", ".join(f"{name} = {of.show(self._state[name])}" for name, of in self.variables.items())
-            raise mistake_of(problem, f"an initial condition, where {values},", None) from None
+            return False not in [getattr(self, name)() for name in self.initial_names]  # Any of them may raise.
+        except Exception as error:
+            values = ", ".join(f"{name} = {typ.show(self._state[name])}" for name, typ in self.variables.items())
+            raise mistake_of(error, f"an initial condition, where {values},", None) from None
         finally:
-            self.__dict__["_state"] = before
+            self.__dict__["_state"] = saved
 
     def load(self, state: State) -> None:
         """Make ``state`` the current one."""
-        own = self.__dict__
-        last, values = own.get("__loaded__", (None, None))
-        if state is not last:  # most often all steps of one state are tried
-            values = dict(zip(own["variables"], state, strict=True))
-            own["__loaded__"] = state if type(state) is tuple else None, values
-        own["_state"] = values.copy()
+        attributes = self.__dict__
+        last, values = attributes.get("__loaded__", (None, None))
+        if state is not last:  # Usually all steps of one state are tried in a row.
+            values = dict(zip(attributes["variables"], state, strict=True))
+            attributes["__loaded__"] = state if type(state) is tuple else None, values
+        attributes["_state"] = values.copy()
 
     @contextmanager
     def in_no_state(self) -> Iterator[None]:
-        """While the block runs, to read a variable is a ``UsageError``."""
-        before = self._state
+        """Make reading a variable a ``UsageError`` within the block."""
+        saved = self._state
         self.__dict__["_state"] = _NoState()
         try:
             yield
         finally:
-            self.__dict__["_state"] = before
+            self.__dict__["_state"] = saved
 
     def dump(self) -> State:
-        """The current state."""
         return tuple(self._state.values())
 
 
 def _combinations(values: Sequence[InitialValues]) -> Iterator[State]:
-    """Every choice of one value for each variable; the values of the last one change fastest."""
-    several = [k for k, of in enumerate(values) if of.kind is not InitialKind.LISTED or len(of.listed) > 1]
-    state = [of.listed[0] if of.kind is InitialKind.LISTED else None for of in values]
+    """Yield the Cartesian product lazily, with the last variable changing fastest."""
+    varying = [k for k, var in enumerate(values) if var.kind is not InitialKind.LISTED or len(var.listed) > 1]
+    state = [var.listed[0] if var.kind is InitialKind.LISTED else None for var in values]
 
-    def choose(at: int) -> Iterator[State]:
-        if at == len(several):
+    def choose(depth: int) -> Iterator[State]:
+        if depth == len(varying):
             yield tuple(state)
             return
-        for value in values[several[at]]:
-            state[several[at]] = value
-            yield from choose(at + 1)
+        for value in values[varying[depth]]:
+            state[varying[depth]] = value
+            yield from choose(depth + 1)
 
     return choose(0)

@@ -1,4 +1,4 @@
-"""What methods of a model speak of, as far as the names in their code tell: never less than what they read."""
+"""Over-approximates the attributes that a model's methods read by the names in their bytecode."""
 
 from __future__ import annotations
 
@@ -7,7 +7,6 @@ from types import CodeType, FunctionType
 
 
 def names_in(code: CodeType) -> Iterator[str]:
-    """The names in a function, and in those inside of it."""
     yield from code.co_names
     for constant in code.co_consts:
         if isinstance(constant, CodeType):
@@ -15,25 +14,25 @@ def names_in(code: CodeType) -> Iterator[str]:
 
 
 def names_reached(cls: type, methods: Iterable[str]) -> set[str]:
-    """The names in some methods of a class, and in whatever they may call."""
-    found: set[str] = set()
-    read: set[FunctionType] = set()
-    waiting: list[str | FunctionType] = list(methods)
-    while waiting:
-        one = waiting.pop()
-        if isinstance(one, str) and one not in found:
-            found.add(one)
-            waiting += [vars(base)[one] for base in cls.__mro__ if isinstance(vars(base).get(one), FunctionType)]
-        elif isinstance(one, FunctionType) and one not in read:  # functions of a module may call each other
-            read.add(one)
-            names = set(names_in(one.__code__)) - found
-            waiting += names
-            waiting += [one.__globals__[name] for name in names if isinstance(one.__globals__.get(name), FunctionType)]
-    return found
+    """Return the names in the given methods and in everything that they may call."""
+    seen_names: set[str] = set()
+    visited: set[FunctionType] = set()
+    stack: list[str | FunctionType] = list(methods)
+    while stack:
+        item = stack.pop()
+        if isinstance(item, str) and item not in seen_names:
+            seen_names.add(item)
+            stack += [vars(base)[item] for base in cls.__mro__ if isinstance(vars(base).get(item), FunctionType)]
+        elif isinstance(item, FunctionType) and item not in visited:  # functions can recurse
+            visited.add(item)
+            names = set(names_in(item.__code__)) - seen_names
+            stack += names
+            stack += [item.__globals__[name] for name in names if isinstance(item.__globals__.get(name), FunctionType)]
+    return seen_names
 
 
 def is_mentioned(cls: type, name: str) -> bool:
-    """Whether a method of the model's own speaks of a parameter."""
+    """Return whether ``name`` occurs in a method of the model, excluding the environment's methods."""
     return any(
         name in names_in(value.__code__)
         for base in cls.__mro__

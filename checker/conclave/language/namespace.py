@@ -1,4 +1,4 @@
-"""What the attributes of ``self`` mean in the methods of a model."""
+"""Attribute access on ``self`` in the methods of a model."""
 
 from __future__ import annotations
 
@@ -15,18 +15,18 @@ from conclave.language.values import MapView, RecordMaker, Slot, TypeView, lift,
 
 
 class Namespace(ModelState):
-    """Makes ``self.name`` read and write a variable of the current state, or give a declared type."""
+    """Makes ``self.name`` read or write a variable of the current state, or return a declared type."""
 
     def read_domain(self, declaration: Domain[Any], name: str | None) -> Any:
-        """What ``self.name`` is for a declared type or variable."""
-        own = self.__dict__
-        if name is not None and name in own["variables"]:
-            of, state = own["variables"][name], own["_state"]
-            if isinstance(of, types.ScalarType):
+        """Return the value of ``self.name`` for a declared type or variable."""
+        attributes = self.__dict__
+        if name is not None and name in attributes["variables"]:
+            value_type, state = attributes["variables"][name], attributes["_state"]
+            if isinstance(value_type, types.ScalarType):
                 return state[name]
-            if name in own["networks"]:
+            if name in attributes["networks"]:
                 return self._read_variable(name)
-            return (MapView if type(of) is types.MapType else lift)(of, state[name], Slot(state, name))
+            return (MapView if type(value_type) is types.MapType else lift)(value_type, state[name], Slot(state, name))
         resolved = self._resolve(declaration)
         if isinstance(declaration, OneParty):
             return resolved.first
@@ -37,11 +37,11 @@ class Namespace(ModelState):
     def _read_variable(self, name: str) -> Any:
         slot = Slot(self._state, name)
         if name in self.networks:
-            model: Any = self  # a Model, which the view asks whether a message gets through
+            model: Any = self  # The view calls ``Model.gets_through``.
             return NetworkView(model, name, slot)
         return lift(self.variables[name], slot.read(), slot)
 
-    if not TYPE_CHECKING:  # a type checker is to find attributes that do not exist
+    if not TYPE_CHECKING:  # Hidden, so that type checkers report unknown attributes.
 
         def __setattr__(self, name, value):
             if name in self.__dict__:
@@ -51,11 +51,10 @@ class Namespace(ModelState):
         def __getattr__(self, name):
             if name in self.__dict__.get("variables", {}):
                 return self._read_variable(name)
-            known = [*self.declared_variables, *dir(type(self))]
-            raise AttributeError(f"{type(self).__name__} has no {name}{nearest(name, known)}")
+            candidates = [*self.declared_variables, *dir(type(self))]
+            raise AttributeError(f"{type(self).__name__} has no {name}{nearest(name, candidates)}")
 
     def assign(self, name: str, value: Any) -> None:
-        """Give the variable ``name`` a new value."""
         variables = self.__dict__.get("variables", {})
         if name in variables and name not in self.networks:
             self._state[name] = stored(variables[name], value)

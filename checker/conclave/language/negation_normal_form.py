@@ -1,6 +1,7 @@
-"""Negation normal form: the few operators that the automaton is built from, simplified on the way.
+"""Negation normal form (NNF) of LTL formulas, the input of the Büchi automaton construction.
 
-Negations stand before atoms only; ``and`` and ``or`` are sets, so that order and repetition do not matter.
+Only atoms are negated. Conjunctions and disjunctions hold sets, so order and repetition are irrelevant. The smart
+constructors apply standard LTL simplifications.
 """
 
 from __future__ import annotations
@@ -30,52 +31,42 @@ from conclave.language.formula import (
 
 @dataclass(frozen=True)
 class Literal:
-    """An atom of states or of steps, or its negation."""
-
     of: Atom | StepAtom
     positive: bool
 
 
 @dataclass(frozen=True)
 class Truth:
-    """True or false."""
-
     value: bool
 
 
 @dataclass(frozen=True)
 class All:
-    """All of at least two."""
+    """A conjunction of at least two formulas."""
 
     parts: frozenset[Normal]
 
 
 @dataclass(frozen=True)
 class Some:
-    """Some of at least two."""
+    """A disjunction of at least two formulas."""
 
     parts: frozenset[Normal]
 
 
 @dataclass(frozen=True)
 class After:
-    """In the next moment."""
-
     of: Normal
 
 
 @dataclass(frozen=True)
 class Till:
-    """The right comes, and up to then the left holds."""
-
     left: Normal
     right: Normal
 
 
 @dataclass(frozen=True)
 class Freed:
-    """The right holds up to and including the moment when the left holds, or for ever (release)."""
-
     left: Normal
     right: Normal
 
@@ -86,89 +77,86 @@ YES = Truth(True)
 NO = Truth(False)
 
 
-def normal(claim: Formula, positive: bool = True) -> Normal:
-    """The normal form of a formula of linear time, or of its negation."""
-    match claim:
+def normal(formula: Formula, positive: bool = True) -> Normal:
+    """Return the NNF of an LTL formula, or of its negation if not ``positive``."""
+    match formula:
         case Constant(value):
             return Truth(value == positive)
         case Atom() | StepAtom():
-            return Literal(claim, positive)
-        case Not(of):
-            return normal(of, not positive)
+            return Literal(formula, positive)
+        case Not(operand):
+            return normal(operand, not positive)
         case And(left, right):
-            both = normal(left, positive), normal(right, positive)
-            return conjunction(*both) if positive else disjunction(*both)
+            operands = normal(left, positive), normal(right, positive)
+            return conjunction(*operands) if positive else disjunction(*operands)
         case Or(left, right):
-            both = normal(left, positive), normal(right, positive)
-            return disjunction(*both) if positive else conjunction(*both)
+            operands = normal(left, positive), normal(right, positive)
+            return disjunction(*operands) if positive else conjunction(*operands)
         case Implies(left, right):
             return normal(Or(~left, right), positive)
-        case Next(of):
-            return after(normal(of, positive))
-        case Eventually(of):
-            return till(YES, normal(of)) if positive else freed(NO, normal(of, False))
-        case Always(of):
-            return freed(NO, normal(of)) if positive else till(YES, normal(of, False))
+        case Next(operand):
+            return after(normal(operand, positive))
+        case Eventually(operand):
+            return till(YES, normal(operand)) if positive else freed(NO, normal(operand, False))
+        case Always(operand):
+            return freed(NO, normal(operand)) if positive else till(YES, normal(operand, False))
         case Until(left, right):
-            both = normal(left, positive), normal(right, positive)
-            return till(*both) if positive else freed(*both)
+            operands = normal(left, positive), normal(right, positive)
+            return till(*operands) if positive else freed(*operands)
         case Release(left, right):
-            both = normal(left, positive), normal(right, positive)
-            return freed(*both) if positive else till(*both)
+            operands = normal(left, positive), normal(right, positive)
+            return freed(*operands) if positive else till(*operands)
         case WeakUntil(left, right):
             return normal(Release(right, Or(left, right)), positive)
         case LeadsTo(left, right):
             return normal(Always(Or(~left, Eventually(right))), positive)
-    raise UsageError(f"{claim} is not a formula of linear time")
+    raise UsageError(f"{formula} is not a formula of linear time")
 
 
 def negated(literal: Literal) -> Literal:
-    """The opposite literal."""
     return Literal(literal.of, not literal.positive)
 
 
-def conjunction(*given: Normal) -> Normal:
-    """All of the given formulas."""
+def conjunction(*operands: Normal) -> Normal:
     parts: set[Normal] = set()
-    for part in given:
+    for part in operands:
         parts |= part.parts if isinstance(part, All) else {part}
     parts.discard(YES)
     if NO in parts or any(isinstance(part, Literal) and negated(part) in parts for part in parts):
         return NO
-    # always p and always q: always both
+    # G p & G q = G (p & q)
     forever = [part for part in parts if isinstance(part, Freed) and part.left == NO]
     if len(forever) > 1:
         parts.difference_update(forever)
         return conjunction(*parts, freed(NO, conjunction(*(part.right for part in forever))))
-    # from some time on p, and from some time on q: from some time on both
-    settling = [
+    # F G p & F G q = F (G p & G q)
+    persistent = [
         part
         for part in parts
         if isinstance(part, Till) and part.left == YES and isinstance(part.right, Freed) and part.right.left == NO
     ]
-    if len(settling) > 1:
-        parts.difference_update(settling)
-        return conjunction(*parts, till(YES, conjunction(*(part.right for part in settling))))
+    if len(persistent) > 1:
+        parts.difference_update(persistent)
+        return conjunction(*parts, till(YES, conjunction(*(part.right for part in persistent))))
     parts = {part for part in parts if not (isinstance(part, Some) and part.parts & parts)}
     if len(parts) < 2:
         return parts.pop() if parts else YES
     return All(frozenset(parts))
 
 
-def disjunction(*given: Normal) -> Normal:
-    """Some of the given formulas."""
+def disjunction(*operands: Normal) -> Normal:
     parts: set[Normal] = set()
-    for part in given:
+    for part in operands:
         parts |= part.parts if isinstance(part, Some) else {part}
     parts.discard(NO)
     if YES in parts or any(isinstance(part, Literal) and negated(part) in parts for part in parts):
         return YES
-    # eventually p or eventually q: eventually one of them
-    some_time = [part for part in parts if isinstance(part, Till) and part.left == YES]
-    if len(some_time) > 1:
-        parts.difference_update(some_time)
-        return disjunction(*parts, till(YES, disjunction(*(part.right for part in some_time))))
-    # infinitely often p or infinitely often q: infinitely often one of them
+    # F p | F q = F (p | q)
+    eventual = [part for part in parts if isinstance(part, Till) and part.left == YES]
+    if len(eventual) > 1:
+        parts.difference_update(eventual)
+        return disjunction(*parts, till(YES, disjunction(*(part.right for part in eventual))))
+    # G F p | G F q = G (F p | F q)
     recurring = [
         part
         for part in parts
@@ -183,14 +171,13 @@ def disjunction(*given: Normal) -> Normal:
     return Some(frozenset(parts))
 
 
-def after(of: Normal) -> Normal:
-    """In the next moment."""
-    return of if isinstance(of, Truth) or is_tail(of) else After(of)
+def after(operand: Normal) -> Normal:
+    return operand if isinstance(operand, Truth) or is_tail(operand) else After(operand)
 
 
-def is_tail(of: Normal) -> bool:
-    """Whether a formula holds now exactly if it does in the next moment (as always eventually)."""
-    match of:
+def is_tail(formula: Normal) -> bool:
+    """Return whether the formula has the same value at every position of a run, as G F p and F G p do."""
+    match formula:
         case Freed(left, Till(inner, _)) if left == NO and inner == YES:
             return True
         case Till(left, Freed(inner, _)) if left == YES and inner == NO:
@@ -201,7 +188,6 @@ def is_tail(of: Normal) -> bool:
 
 
 def till(left: Normal, right: Normal) -> Normal:
-    """Until, simplified."""
     if isinstance(right, Truth) or left in (NO, right):
         return right
     if left == YES and is_tail(right):
@@ -212,7 +198,6 @@ def till(left: Normal, right: Normal) -> Normal:
 
 
 def freed(left: Normal, right: Normal) -> Normal:
-    """Release, simplified."""
     if isinstance(right, Truth) or left in (YES, right):
         return right
     if left == NO and is_tail(right):
@@ -223,7 +208,7 @@ def freed(left: Normal, right: Normal) -> Normal:
 
 
 def in_order(parts: frozenset[Normal]) -> list[Normal]:
-    """The operands of ``All`` or ``Some`` in an order that is the same in every process, as certificates require."""
+    """Sort the operands of ``NnfAnd`` or ``NnfOr`` in the same order in every process, as certificates require."""
     return sorted(parts, key=_text)
 
 

@@ -1,4 +1,4 @@
-"""Links between nodes: who may send what to whom, in which order it arrives, and what the links do wrong."""
+"""Networks: point-to-point links with a message type, a delivery order, a capacity and faults."""
 
 from __future__ import annotations
 
@@ -36,29 +36,29 @@ class Order(Enum):
 FIFO = Order.FIFO
 """Messages of one link arrive in the order in which they were sent."""
 ANY = Order.ANY
-"""Messages of one link overtake each other."""
+"""Messages of one link can be reordered."""
 
 
 class _Unsaid(int):
-    """A default that can be told from the same number when an author writes it."""
+    """A default value that is distinguishable from the same number passed explicitly."""
 
 
 _TO_BE_FOUND = _Unsaid(1)
-"""The capacity of the first search, if the author gives none."""
+"""The capacity that the first search tries if the model gives none."""
 
 NO_FAULTS = {"order": FIFO, "losses": 0, "duplicates": 0}
-"""The arguments of a network that say what it does wrong, and their defaults."""
+"""The fault arguments of a network, with their defaults."""
 
 SHARES_FAULTS = "__shares_faults__"
-"""Marks a class whose parameters of these names apply to networks that name no faults."""
+"""Marks a class whose fault parameters apply to networks without fault arguments."""
 
 MOST_SAID = 1000
-"""The most different messages on a link that forgets nothing: each is a step of its own."""
+"""Maximum number of distinct messages on a monotonic link, since each is a separate step."""
 
 
 @dataclass(frozen=True)
 class Links:
-    """What a network is once the parameters are known. ``losses`` and ``duplicates`` may be ``UNLIMITED``."""
+    """A network with resolved parameters. ``losses`` and ``duplicates`` can be ``UNLIMITED``."""
 
     node: types.Type
     carries: types.Type
@@ -67,39 +67,36 @@ class Links:
     losses: int
     duplicates: int
     groups: tuple[types.Type, ...] = ()
-    """Links are between those of different types; none: from everybody to everybody."""
+    """Only processes of different groups are linked. If this is empty, all pairs are linked."""
     bound: Size | None = field(default=None, compare=False, repr=False)
-    """Which size of the model ``capacity`` is."""
+    """The size of the model that ``capacity`` stands for."""
 
     @property
     def is_open(self) -> bool:
-        """Whether the author has left the capacity out: then no link is too full to duplicate a message."""
+        """Whether the capacity is inferred, in which case a full link never prevents duplication."""
         return self.bound is not None and self.bound.is_open
 
     def has(self, source: types.Plain, target: types.Plain) -> bool:
-        """Whether there is a link from one to the other."""
-        return not self.groups or any(source in one and target in other for one, other in permutations(self.groups, 2))
+        return not self.groups or any(source in a and target in b for a, b in permutations(self.groups, 2))
 
     def leaves_out(self, party: types.Plain) -> bool:
-        """Whether a party has nothing to do with this network. Who is no number is taken for a mistake."""
+        """Return whether a process is outside this network. Non-integers give False, so that they fail later."""
         is_number = isinstance(self.node, types.IntType) and isinstance(party, int) and not isinstance(party, bool)
         return is_number and party not in self.node
 
     def no_link(self, name: str) -> str:
-        """What is wrong where somebody sends over a link that does not exist."""
         return f"there is no such link: {name} only has links between {' and '.join(map(str, self.groups))}"
 
     @property
     def forgets_nothing(self) -> bool:
-        """Whether what was said once may arrive at any later time, any number of times, or never.
+        """Whether a sent message can arrive at any later time, any number of times, or never.
 
-        Not so of endless numbers: low ones would stay for ever, and hold the others back.
+        This excludes messages with unbounded counters: small values would stay forever and prevent normalization.
         """
         return self.order is ANY and self.losses == self.duplicates == UNLIMITED and not counters_in(self.carries)
 
     @cached_property
     def link(self) -> types.Type:
-        """What is on its way from one node to another."""
         if self.forgets_nothing:
             return SaidType(self.carries, types.BoolType())
         if self.order is FIFO:
@@ -108,26 +105,25 @@ class Links:
 
     @cached_property
     def type(self) -> types.MapType:
-        """A link for each pair of nodes, by source, then target."""
+        """The type of the whole network: a link for each source and target."""
         return types.MapType(self.node, types.MapType(self.node, self.link))
 
 
 class Network(Domain["Network[K, T]"], Generic[K, T]):
     """A link from every node to every node, for messages of type ``carries``; ``None`` if they have no content.
 
-    ``Network(Node, store, ...)`` has links from every node to the ``store`` and back, and none among nodes.
+    ``Network(Node, store, ...)`` links every node to the ``store`` and back, but not to other nodes.
 
-    ``send(source, target, message)`` puts a message on its way; one ``@receive`` instance takes it off
-    again. A link holds as many messages as it has to; if a ``capacity`` is given, a message more is a model error,
-    and a full link duplicates nothing. At most ``losses`` messages get lost and ``duplicates``
-    are delivered twice over a whole run (``UNLIMITED``: any number); both are steps of the environment.
-    In an ``Election`` whose networks name no faults, they have those of the election's parameters.
-    On a FIFO link it is the next message that gets lost or doubled. In a model that says who is alive
-    (``is_alive``), a message to a node that is down vanishes.
+    ``send(source, target, message)`` puts a message in transit, and one ``@receive`` step consumes it. Links grow as
+    needed. If ``capacity`` is given, exceeding it is a model error, and a full link duplicates nothing. If the model
+    defines ``is_alive``, messages to a crashed node are dropped.
 
-    With ``order=ANY`` and both ``UNLIMITED``, what was sent once may arrive at any later time, any number of times, or
-    never. So all that is kept of a link is which messages were sent: it is never full, and there are no steps in which
-    it loses or doubles one.
+    In a run, the environment loses at most ``losses`` messages and duplicates at most ``duplicates`` (``UNLIMITED``:
+    any number). On a FIFO link, this affects the message at the head. If no network of an ``Election`` has fault
+    arguments, they use the election's parameters.
+
+    With ``order=ANY`` and both budgets ``UNLIMITED``, a sent message can arrive at any later time, any number of times,
+    or never. A link then stores only the set of sent messages: it is never full, and needs no fault steps.
     """
 
     def __init__(
@@ -140,7 +136,7 @@ class Network(Domain["Network[K, T]"], Generic[K, T]):
         losses: Bound = 0,
         duplicates: Bound = 0,
     ) -> None:
-        self.ends = tuple(listed(of, "the nodes of a Network") for of in (node, *others))
+        self.ends = tuple(listed(end, "the nodes of a Network") for end in (node, *others))
         self.carries = declared(Optional(Range(1)) if carries is None else carries)
         self.order = order
         self.capacity = None if capacity is _TO_BE_FOUND else capacity
@@ -149,8 +145,8 @@ class Network(Domain["Network[K, T]"], Generic[K, T]):
         self.initial = None
 
     def links(self, known: Mapping[str, Any], model: Any) -> Links:
-        """The network once the parameters are known; raises ``ModelMistake`` for bounds that make no sense."""
-        ends = tuple(of.resolve(known, model) for of in self.ends)
+        """Resolve the network for the given parameters; raise ``ModelMistake`` for invalid arguments."""
+        ends = tuple(end.resolve(known, model) for end in self.ends)
         node = together(ends) if len(ends) > 1 else ends[0]
         if not node.is_scalar:
             raise ModelMistake(f"the nodes of a Network are {node}", "use a Range or an Enum")
@@ -164,19 +160,19 @@ class Network(Domain["Network[K, T]"], Generic[K, T]):
                 number = _TO_BE_FOUND if self.capacity is None else evaluate(self.capacity, known, model)
             else:
                 number = self._fault(name, known, model)
-            least = 1 if name == "capacity" else UNLIMITED
-            if not isinstance(number, int) or isinstance(number, bool) or number < least:
+            minimum = 1 if name == "capacity" else UNLIMITED
+            if not isinstance(number, int) or isinstance(number, bool) or number < minimum:
                 raise ModelMistake(
-                    f"{name}={number!r} of a Network", f"give a whole number of at least {max(least, 0)}"
+                    f"{name}={number!r} of a Network", f"give a whole number of at least {max(minimum, 0)}"
                 )
             numbers.append(number)
         capacity, losses, duplicates = numbers
         links = Links(node, carries, order, capacity, losses, duplicates, ends if len(ends) > 1 else ())
         if not links.forgets_nothing:
-            size, room = room_of(
+            size, current_capacity = room_of(
                 model, self, "capacity", None if self.capacity is None else links.capacity, int(_TO_BE_FOUND)
             )
-            links = replace(links, capacity=room, bound=size)
+            links = replace(links, capacity=current_capacity, bound=size)
         if links.forgets_nothing and carries.size > MOST_SAID:
             raise ModelMistake(
                 f"{carries.size} different messages on a network that loses, duplicates and reorders without bound; "
@@ -190,37 +186,37 @@ class Network(Domain["Network[K, T]"], Generic[K, T]):
 
     @property
     def names_faults(self) -> bool:
-        """Whether the author says anything of order, losses or duplicates, even that there are none."""
-        return any(name in self.keywords or getattr(self, name) is not none for name, none in NO_FAULTS.items())
+        """Whether ``order``, ``losses`` or ``duplicates`` was passed, even with its default value."""
+        return any(name in self.keywords or getattr(self, name) is not default for name, default in NO_FAULTS.items())
 
     def _fault(self, name: str, known: Mapping[str, Any], model: Any) -> Any:
-        """An argument about faults; the parameter of an election, if nothing else in the model gives it a meaning."""
-        value, none = known.get(name), NO_FAULTS[name]
-        if type(value) is type(none) and value != none and not self.names_faults and _is_shared(type(model), name):
+        """Evaluate a fault argument. It defaults to the election's parameter, if the model uses that nowhere else."""
+        value, off = known.get(name), NO_FAULTS[name]
+        if type(value) is type(off) and value != off and not self.names_faults and _is_shared(type(model), name):
             return value
         return evaluate(getattr(self, name), known, model)
 
     if TYPE_CHECKING:
 
         def send(self, source: K, target: K, message: T) -> None:
-            """Put ``message`` on its way."""
+            """Put ``message`` in transit."""
 
         def between(self, source: K, target: K) -> list[T]:
-            """The messages on their way from ``source`` to ``target``, the next one first."""
+            """Return the messages in transit from ``source`` to ``target``, the next one first."""
 
         def count(self, source: K, target: K) -> int:
-            """How many messages are on their way from ``source`` to ``target``."""
+            """Return the number of messages in transit from ``source`` to ``target``."""
 
         def drop(self, source: K, target: K) -> None:
-            """Lose everything on its way from ``source`` to ``target``."""
+            """Drop all messages in transit from ``source`` to ``target``."""
 
 
 def _is_shared(model: type, name: str) -> bool:
-    """Whether a parameter is left to the networks: none of them names a fault, and nothing else reads it."""
-    parts = [one for _, one in declarations(model)]
-    if not hasattr(model, SHARES_FAULTS) or any(isinstance(one, Network) and one.names_faults for one in parts):
+    """Return whether a parameter applies to all networks: none has fault arguments, and nothing else reads it."""
+    domains = [d for _, d in declarations(model)]
+    if not hasattr(model, SHARES_FAULTS) or any(isinstance(d, Network) and d.names_faults for d in domains):
         return False
-    return not is_mentioned(model, name) and not any(_reads(said, name) for one in parts for said in vars(one).values())
+    return not is_mentioned(model, name) and not any(_reads(arg, name) for d in domains for arg in vars(d).values())
 
 
 def _reads(argument: Any, name: str) -> bool:

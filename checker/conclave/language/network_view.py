@@ -1,4 +1,4 @@
-"""A network as a rule sees it."""
+"""The view through which a rule uses a network."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ if TYPE_CHECKING:
 
 
 def nobody_knows(network: str, operation: str) -> tuple[str, str]:
-    """What is wrong with asking what is on its way over links that forget nothing, and what to do."""
+    """Return the problem and the remedy for a query about the contents of a monotonic link."""
     return (
         f"self.{network}.{operation}: {network} loses, duplicates and reorders messages without bound, "
         "so that nothing can be said of what is on its way",
@@ -32,12 +32,12 @@ class NetworkView:
         self._slot = slot
 
     def queue(self, source: Any, target: Any) -> CollectionView:
-        """The link from ``source`` to ``target``; changes of it are changes of the state."""
-        found: CollectionView = lift(self._links.type, self._slot.read(), self._slot)[source][target]
-        return found
+        """Return a mutable view of the link from ``source`` to ``target``."""
+        link: CollectionView = lift(self._links.type, self._slot.read(), self._slot)[source][target]
+        return link
 
     def send(self, source: Any, target: Any, message: Any) -> None:
-        """Put ``message`` on its way; to a node that is down or out of reach it vanishes."""
+        """Put ``message`` in transit, or drop it if ``target`` is down or unreachable."""
         plain = lower(self._links.carries, message)
         queue: Any = self.queue(source, target)
         if not self._links.has(source, target):
@@ -59,21 +59,17 @@ class NetworkView:
             put(lift(self._links.carries, plain))
 
     def between(self, source: Any, target: Any) -> Any:
-        """The messages on their way from ``source`` to ``target``."""
         self._demand_known("between")
         queue = self.queue(source, target)
         return lift(queue.type, queue.plain)
 
     def count(self, source: Any, target: Any) -> int:
-        """How many messages are on their way from ``source`` to ``target``."""
         self._demand_known("count")
         return len(self.queue(source, target).plain)
 
     def _demand_known(self, operation: str) -> None:
-        """Raise ``ModelMistake`` where nobody can say what is on its way."""
         if self._links.forgets_nothing:
             raise ModelMistake(*nobody_knows(self._name, operation))
 
     def drop(self, source: Any, target: Any) -> None:
-        """Lose everything on its way from ``source`` to ``target``."""
         self.queue(source, target).place().write(())

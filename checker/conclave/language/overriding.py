@@ -1,4 +1,4 @@
-"""Where a model takes the place of a step or a hook of the environment: on purpose, or by the accident of a name."""
+"""Detects models that override a step or hook of the environment, and warns if it looks like a name clash."""
 
 from __future__ import annotations
 
@@ -30,13 +30,13 @@ _ASKED = frozenset(
         *("check_parameters", "check_environment"),
     )
 )
-"""The methods that engines and the properties of elections call."""
+"""The methods that engines and election properties call."""
 
 
 def override(member: T) -> T:
-    """Marks a method that replaces a step of the environment on purpose, as ``typing.override`` does.
+    """Mark a method that intentionally replaces a step of the environment, like ``typing.override``.
 
-    ``pause = override(None)`` removes a step on purpose.
+    ``pause = override(None)`` removes a step intentionally.
     """
     if member is None:
         return cast(T, _Removal())
@@ -45,7 +45,7 @@ def override(member: T) -> T:
 
 
 class _Removal:
-    """Turns into None in the body of a class, which remembers that this was meant."""
+    """Replaces itself with None in a class body, and records that the removal is intentional."""
 
     def __set_name__(self, owner: type, name: str) -> None:
         setattr(owner, name, None)
@@ -53,102 +53,97 @@ class _Removal:
 
 
 def is_marked(owner: type, name: str) -> bool:
-    """Whether a class says that it overrides a name on purpose."""
     value = vars(owner)[name]
-    inside = value.fget if isinstance(value, property) else value
-    return name in vars(owner).get(_REMOVED, ()) or getattr(inside, "__override__", False) is True
+    function = value.fget if isinstance(value, property) else value
+    return name in vars(owner).get(_REMOVED, ()) or getattr(function, "__override__", False) is True
 
 
 @dataclass(frozen=True)
 class Replacement:
-    """A member of a model's class that has the name of a method of the environment."""
-
     name: str
     owner: type
     environment: type
 
     @property
     def is_meant(self) -> bool:
-        """Whether it is known to be there on purpose."""
         return is_marked(self.owner, self.name) or not is_authors(self.owner)
 
     @property
     def position(self) -> Position | None:
-        """Where it stands."""
         return place_of_member(self.owner, self.name)
 
 
 def lost_steps(cls: type) -> list[Replacement]:
-    """The steps of the environment that a model replaces or removes, and never calls."""
-    return [one for one in _lost(cls) if _is_step(one.environment, one.name)]
+    """Return the environment steps that a model replaces or removes without calling them."""
+    return [replacement for replacement in _lost(cls) if _is_step(replacement.environment, replacement.name)]
 
 
 def overriding_warnings(cls: type) -> Iterator[ModelWarning]:
-    """A warning for all that a model takes from the environment without saying that it means to."""
+    """Warn about each override of the environment that may be accidental."""
     warned = set()
-    for one in _lost(cls):
-        if not one.is_meant:
-            warned.add(one.name)
-            yield _of_loss(one)
+    for replacement in _lost(cls):
+        if not replacement.is_meant:
+            warned.add(replacement.name)
+            yield _of_loss(replacement)
     for name, owners, environment in _shared_names(cls):
-        what = what_it_is(vars(owners[0])[name])
-        one = Replacement(name, owners[0], environment)
+        description = what_it_is(vars(owners[0])[name])
+        replacement = Replacement(name, owners[0], environment)
         if (
-            what
+            description
             and name not in warned
-            and not one.is_meant
+            and not replacement.is_meant
             and not _is_step(environment, name)
             and _is_called(cls, name)
         ):
             yield ModelWarning(
                 KIND,
-                f"{name} is {what} here, but the environment also calls it as {environment.__name__}.{name}",
+                f"{name} is {description} here, but the environment also calls it as {environment.__name__}.{name}",
                 "rename it, or mark it with @override if that is meant",
-                one.position,
+                replacement.position,
             )
 
 
-def _of_loss(one: Replacement) -> ModelWarning:
-    name, theirs = one.name, f"{one.environment.__name__}.{one.name}"
-    lost = f"the step {theirs} of the environment"
-    if not _is_step(one.environment, name):
-        lost = f"{theirs}, a part of the environment's steps"
-    if vars(one.owner)[name] is None:
-        problem = f"{name} = None removes {lost}: no run has it"
+def _of_loss(replacement: Replacement) -> ModelWarning:
+    name, inherited = replacement.name, f"{replacement.environment.__name__}.{replacement.name}"
+    description = f"the step {inherited} of the environment"
+    if not _is_step(replacement.environment, name):
+        description = f"{inherited}, a part of the environment's steps"
+    if vars(replacement.owner)[name] is None:
+        problem = f"{name} = None removes {description}: no run has it"
         remedy = f"delete the line, or write {name} = override(None) if that is meant"
     else:
-        problem = f"{name} replaces {lost}, and never calls it"
+        problem = f"{name} replaces {description}, and never calls it"
         remedy = f"rename it, call super().{name}(...) in it, or mark it with @override if that is meant"
-    return ModelWarning(KIND, problem, remedy, one.position)
+    return ModelWarning(KIND, problem, remedy, replacement.position)
 
 
 def _shared_names(cls: type) -> Iterator[tuple[str, list[type], type]]:
-    """Each method of the environment that the model defines again: its name, who does so, and where it comes from."""
-    own = [base for base in cls.__mro__[:-1] if not is_environment_class(base)]
-    taken = {name for base in own for name in vars(base) if not name.startswith("__")}
+    """Yield the name, the overriding classes and the defining class of each overridden environment method."""
+    model_classes = [base for base in cls.__mro__[:-1] if not is_environment_class(base)]
+    defined = {name for base in model_classes for name in vars(base) if not name.startswith("__")}
     for environment in reversed(cls.__mro__):
         for name, value in vars(environment).items() if is_environment_class(environment) else ():
-            if name in taken and isinstance(value, FunctionType) and not is_withdrawn(cls, environment, name):
-                taken.remove(name)
-                owners = [base for base in cls.__mro__[: cls.__mro__.index(environment)] if base in own]
+            if name in defined and isinstance(value, FunctionType) and not is_withdrawn(cls, environment, name):
+                defined.remove(name)
+                owners = [base for base in cls.__mro__[: cls.__mro__.index(environment)] if base in model_classes]
                 if owners := [base for base in owners if name in vars(base)]:
                     yield name, owners, environment
 
 
 def _lost(cls: type) -> Iterator[Replacement]:
-    """The steps, and the methods that do a part of their work, which the model cuts off."""
+    """Yield the environment's steps, and their helpers with side effects, that the model never calls."""
     for name, owners, environment in _shared_names(cls):
         original = vars(environment)[name]
         does_work = bool(original.__code__.co_names) and returns_nothing(original) and _is_called(cls, name)
         if not (_is_step(environment, name) or does_work):
             continue
         overrides = [vars(owner)[name] for owner in owners]
-        silent = [owner for owner, value in zip(owners, overrides, strict=True) if not calls_base(value, name)]
-        others = functions_of(base for base in cls.__mro__[:-1] if not is_environment_class(base))
-        if silent and not any(
-            one is getattr(environment, name) or (one not in overrides and calls_base(one, name)) for one in others
+        opaque = [owner for owner, value in zip(owners, overrides, strict=True) if not calls_base(value, name)]
+        methods = functions_of(base for base in cls.__mro__[:-1] if not is_environment_class(base))
+        if opaque and not any(
+            m is getattr(environment, name) or (m not in overrides and calls_base(m, name)) for m in methods
         ):
-            yield Replacement(name, silent[-1], environment)
+            yield Replacement(name, opaque[-1], environment)
 
 
 def _is_step(environment: type, name: str) -> bool:
@@ -157,21 +152,21 @@ def _is_step(environment: type, name: str) -> bool:
 
 
 def _is_called(cls: type, name: str) -> bool:
-    """Whether the environment, an engine or a property of elections calls a method."""
+    """Return whether the environment, an engine or an election property calls the method."""
     functions = functions_of(filter(is_environment_class, cls.__mro__))
     return name in _ASKED or any(name in names_in(function.__code__) for function in functions)
 
 
 def place_of_member(owner: type, name: str) -> Position | None:
-    """Where a name is defined in the body of a class, as far as that can be found."""
-    own = _place(vars(owner)[name])
-    near = own or place_of_class(owner) or next(filter(None, map(_place, vars(owner).values())), None)
-    if own is not None or near is None:
-        return own
-    for k, line in enumerate(linecache.getlines(near.file)[near.line - 1 :]):
-        if found := re.search(rf"(?<![\w.]){name}\s*(:[^=]*)?=", line):
-            return Position(near.file, near.line + k, found.start() + 1)
-    return near
+    """Return the source position of a class member, or a nearby one if it cannot be found."""
+    exact = _place(vars(owner)[name])
+    nearby = exact or place_of_class(owner) or next(filter(None, map(_place, vars(owner).values())), None)
+    if exact is not None or nearby is None:
+        return exact
+    for k, line in enumerate(linecache.getlines(nearby.file)[nearby.line - 1 :]):
+        if match := re.search(rf"(?<![\w.]){name}\s*(:[^=]*)?=", line):
+            return Position(nearby.file, nearby.line + k, match.start() + 1)
+    return nearby
 
 
 def _place(value: object) -> Position | None:

@@ -17,11 +17,11 @@ from conclave.language.source_places import here, mistake_here, name_here
 T = TypeVar("T")
 
 UNLIMITED = -1
-"""The bound of a fault that may happen any number of times."""
+"""The budget of a fault that can occur any number of times."""
 
 
 MOST = 1 << 31
-"""Beyond all parameters that are numbers, as of all types."""
+"""Exclusive bound on the magnitude of numeric parameters, as for all integer types."""
 
 
 class Parameter(Expression):
@@ -44,14 +44,14 @@ class Parameter(Expression):
         self.most = most
         self.unlimited = unlimited
 
-    def _known(self, known: Mapping[str, Any]) -> Any:
-        if self.name not in known:
+    def _known(self, values: Mapping[str, Any]) -> Any:
+        if self.name not in values:
             raise ModelMistake(
                 f"the parameter {self.name or 'that Param(...) makes here'} does not belong to this model",
                 "declare it in the body of the model: n = Param(3)",
                 self.position,
             )
-        return known[self.name]
+        return values[self.name]
 
     def __set_name__(self, owner: type, name: str) -> None:
         if not self.name:
@@ -59,7 +59,7 @@ class Parameter(Expression):
 
     @property
     def text(self) -> str:
-        """What the parameter is called, also in the body of its class, before it knows."""
+        """The parameter's name, which is available even while the class body is still executing."""
         return self.name or name_here(self) or "the parameter"
 
     def __get__(self, model: Any, owner: type) -> Any:
@@ -69,7 +69,7 @@ class Parameter(Expression):
         raise ModelFault(f"self.{self.name} is a parameter and never changes")
 
     def accept(self, value: Any) -> Any:
-        """The value if the parameter may take it; raises ``UsageError`` otherwise."""
+        """Return ``value`` if it is valid for this parameter; otherwise raise ``UsageError``."""
         default = self.default
         if isinstance(default, bool):
             fits = isinstance(value, bool)
@@ -90,7 +90,6 @@ class Parameter(Expression):
         return value
 
     def takes(self) -> str:
-        """What the parameter takes, in words."""
         if isinstance(self.default, bool):
             return "true or false"
         if isinstance(self.default, Enum):
@@ -99,39 +98,39 @@ class Parameter(Expression):
             return "numbers separated by commas"
         if isinstance(self.default, str):
             return "a word"
-        words = "a whole number"
+        text = "a whole number"
         if self.least is not None and self.most is not None:
-            words += f" from {self.least} to {self.most}"
+            text += f" from {self.least} to {self.most}"
         elif self.least is not None:
-            words += f" of at least {self.least}"
+            text += f" of at least {self.least}"
         elif self.most is not None:
-            words += f" of at most {self.most}"
-        return words + (' or "unlimited"' if self.unlimited else "")
+            text += f" of at most {self.most}"
+        return text + (' or "unlimited"' if self.unlimited else "")
 
     def parse(self, text: str) -> Any:
-        """The value that ``text`` on a command line stands for; raises ``UsageError`` where there is none."""
+        """Parse a command-line value; raise ``UsageError`` if it is invalid."""
         default = self.default
-        word = text.strip()
+        token = text.strip()
         try:
             if isinstance(default, bool):
-                return {"true": True, "yes": True, "1": True, "false": False, "no": False, "0": False}[word.lower()]
+                return {"true": True, "yes": True, "1": True, "false": False, "no": False, "0": False}[token.lower()]
             if isinstance(default, Enum):
-                return {member.name.lower(): member for member in type(default)}[word.lower()]
+                return {member.name.lower(): member for member in type(default)}[token.lower()]
             if isinstance(default, tuple):
-                return tuple(int(part) for part in word.split(",") if part.strip())
+                return tuple(int(part) for part in token.split(",") if part.strip())
             if isinstance(default, str):
-                return word
-            if self.unlimited and word.lower() == "unlimited":
+                return token
+            if self.unlimited and token.lower() == "unlimited":
                 return UNLIMITED
-            number = int(word)
+            number = int(token)
             if self.unlimited and number == UNLIMITED:
-                raise ValueError  # the word is to be written, so that nobody means another thing by it
+                raise ValueError  # -1 could be meant otherwise, so require "unlimited".
             return number
         except (KeyError, ValueError):
             raise UsageError(f"parameter {self.name} takes {self.takes()}, not {text!r}") from None
 
     def show(self, value: Any) -> str:
-        """The value as one writes it on a command line."""
+        """Format ``value`` as it is written on the command line."""
         if isinstance(value, bool):
             return "true" if value else "false"
         if isinstance(value, Enum):
@@ -144,7 +143,7 @@ class Parameter(Expression):
 
 
 def exact_number(value: Any) -> Fraction | None:
-    """A number, or a text such as ``0.001``, ``1e-6`` or ``1/1000``, as it is written; None for anything else."""
+    """Convert a number, or text such as ``0.001``, ``1e-6`` or ``1/1000``, to an exact fraction; else None."""
     if isinstance(value, int | Fraction):
         return None if isinstance(value, bool) else Fraction(value)
     if not isinstance(value, float | Decimal | str) or re.search(r"[eE][+-]?[\d_]{4}", str(value)):
@@ -156,7 +155,7 @@ def exact_number(value: Any) -> Fraction | None:
 
 
 class Ratio(Parameter):
-    """A parameter that is no whole number, such as a probability. Its value is an exact fraction."""
+    """A non-integer parameter, such as a probability. Its value is an exact fraction."""
 
     def accept(self, value: Any) -> Fraction:
         number = exact_number(value)
@@ -177,7 +176,7 @@ class Ratio(Parameter):
 
 
 class Setting(Parameter):
-    """A parameter of which each element of a domain has a value of its own, typed ``6,3``; one value is that of all."""
+    """A parameter with a value for each element of a domain, written ``6,3``. A single value applies to all."""
 
     def __init__(self, domain: Any, *given: Any) -> None:
         super().__init__(*given)
@@ -185,7 +184,7 @@ class Setting(Parameter):
 
     def accept(self, value: Any) -> Any:
         if isinstance(value, list | tuple):
-            return tuple(super(Setting, self).accept(one) for one in value)
+            return tuple(super(Setting, self).accept(item) for item in value)
         return super().accept(value)
 
     def takes(self) -> str:
@@ -198,10 +197,10 @@ class Setting(Parameter):
     def show(self, value: Any) -> str:
         if not isinstance(value, tuple):
             return super().show(value)
-        return ",".join(super(Setting, self).show(one) for one in (value if len(set(value)) > 1 else value[:1]))
+        return ",".join(super(Setting, self).show(item) for item in (value if len(set(value)) > 1 else value[:1]))
 
     def for_each(self, model: Any) -> Any:
-        """The value of each element, once the other parameters are known; raises ``UsageError`` for too many or few."""
+        """Return one value per element of the resolved domain; raise ``UsageError`` if their number is wrong."""
         value, domain = model.parameters[self.name], self.domain.resolve(model.parameters, model)
         if not isinstance(domain, types.IntType) or domain.least != 0:
             remedy = "write per=Node, where Node = Range(n)"
@@ -209,8 +208,8 @@ class Setting(Parameter):
         if not isinstance(value, tuple) or len(set(value)) == 1:
             return (value[0] if isinstance(value, tuple) else value,) * domain.size
         if len(value) != domain.size:
-            many = f"one value for all, or {domain.size} separated by commas"
-            raise UsageError(f"parameter {self.name} takes {many}, not {len(value)}")
+            expected = f"one value for all, or {domain.size} separated by commas"
+            raise UsageError(f"parameter {self.name} takes {expected}, not {len(value)}")
         return value
 
 
@@ -231,14 +230,16 @@ def Param(
     most: int | None = None,
     unlimited: bool = False,
 ) -> Any:
-    """Declare a parameter of a model: its default (which fixes its type) and what it means.
+    """Declare a parameter of a model, with its default (which fixes its type) and a description.
 
-    The default is an ``int``, ``bool``, ``str``, enum member or tuple of numbers; or a ``float`` or ``Fraction``
-    for a probability, which is read exactly. ``least`` and ``most``
-    bound a number; with ``unlimited`` the word "unlimited" (``UNLIMITED``) is accepted too.
+    The default is an ``int``, ``bool``, ``str``, enum member or tuple of numbers; or a ``float`` or ``Fraction`` for a
+    probability, which is read exactly.
 
-    ``per=Node``: each node has a value of its own, ``self.patience[i]``. A single one is that of all nodes; several are
-    written ``patience=6,3``.
+    least: the minimum of a number.
+    most: the maximum of a number.
+    unlimited: whether "unlimited" (``UNLIMITED``) is accepted too.
+    per: with ``per=Node``, each node has its own value, ``self.patience[i]``. Write ``patience=6,3``, or one value for
+        all nodes.
     """
     is_ratio = isinstance(default, float | Fraction) and exact_number(default) is not None
     if not is_ratio and not isinstance(default, bool | int | str | tuple | Enum):

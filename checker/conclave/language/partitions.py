@@ -1,4 +1,4 @@
-"""``Partitions``: networks that split and heal, links that fail, or never work. A mix-in on top of ``Crashes``."""
+"""``Partitions``: a mix-in on top of ``Crashes`` for network partitions, link failures and partial topologies."""
 
 from __future__ import annotations
 
@@ -15,18 +15,18 @@ from conclave.language.rules import fault, rule, when
 
 _WEIGHTS = tuple(2**i for i in range(32))
 MOST_LINKED = 6
-"""So many nodes at most have ``links=any``: their links can be there or not in 2 ** 15 ways."""
+"""Maximum number of nodes for ``links=any``, which then has 2 ** 15 topologies."""
 
 
 class Topology(Enum):
-    """Which links there are: all, or any of them."""
+    """Which links exist: all of them, or an arbitrary subset."""
 
     ALL = 0
     ANY = 1
 
 
 def _broken_for_good(m: Any) -> Among | None:
-    """Every way to take links away, in both directions; each is told by the lower half of the map alone."""
+    """Return every set of missing undirected links, each as a lower triangular matrix."""
     if m.links is Topology.ALL:
         return None
     if m.n > MOST_LINKED:
@@ -36,15 +36,16 @@ def _broken_for_good(m: Any) -> Among | None:
 
 
 class Partitions(Crashes):
-    """Every node asks ``reaches(i, j)``: whether what ``i`` sends gets to ``j``.
+    """Links that can fail: ``reaches(i, j)`` is whether messages from ``i`` get to ``j``.
 
-    What is on its way over a link that breaks is lost, and so is what is sent over it until it is mended. With
-    ``partitions`` the network splits into two parts so many times in a run, with ``broken_links`` a link fails in one
-    direction. Sooner or later all is mended again, but for ``cut_links``: each of them is cut in one direction, for
-    good. At zero, all this costs neither bits nor rules.
+    A failed link loses the messages in transit, and all that are sent until it heals. The parameters are:
 
-    With ``links=any`` links may be broken for good, in both directions and from the start: every topology is looked at,
-    each as an initial state.
+    partitions: how often in a run the network splits in two. It eventually heals.
+    broken_links: how often a link fails in one direction. It eventually heals.
+    cut_links: how many links are permanently cut in one direction.
+    links: with ``links=any``, every undirected topology is an initial state.
+
+    A fault that is off adds no state bits and no rules.
     """
 
     __has_cut_links__ = added("cut_links", "cut_for_good", "cut_links_left", "cut_link")
@@ -56,7 +57,7 @@ class Partitions(Crashes):
     links = Param(Topology.ALL, "links that work: all, or any subset (every topology is checked)")
 
     broken = Map(Crashes.Node, Map(Crashes.Node, Bool))  # broken[i][j]: nothing gets from i to j
-    cut_for_good = Map(Crashes.Node, Map(Crashes.Node, Bool))  # as broken, and never mended
+    cut_for_good = Map(Crashes.Node, Map(Crashes.Node, Bool))  # like broken, but permanent
     broken_for_good = Map(Crashes.Node, Map(Crashes.Node, Bool), initial=_broken_for_good)
     partitions_left = Var(Range(lambda m: max(m.partitions, 0) + 1), initial=lambda m: max(m.partitions, 0))
     broken_links_left = Var(Range(lambda m: max(m.broken_links, 0) + 1), initial=lambda m: max(m.broken_links, 0))
@@ -64,21 +65,21 @@ class Partitions(Crashes):
     cut_links_left = Var(Range(lambda m: max(m.cut_links, 0) + 1), initial=lambda m: max(m.cut_links, 0))
 
     def reaches(self, i: int, j: int) -> bool:
-        """Whether what ``i`` sends gets to ``j``."""
+        """Return whether messages from ``i`` currently get to ``j``."""
         if i not in self.Node or j not in self.Node:
             return True
         is_there = self.has_link(i, j) if self.__has_has_link__ else Partitions.has_link(self, i, j)
         return is_there and not self.broken[i][j] and not (self.__has_cut_links__ and self.cut_for_good[i][j])
 
     def are_linked(self, i: int, j: int) -> bool:
-        """Whether two nodes can talk to each other, sooner or later: their link may be broken for a while."""
+        """Return whether two nodes can eventually communicate, even if their link is temporarily broken."""
         is_there = self.has_link(i, j) if self.__has_has_link__ else Partitions.has_link(self, i, j)
         if not self.__has_cut_links__:
             return is_there
         return is_there and not self.cut_for_good[i][j] and not self.cut_for_good[j][i]
 
     def has_link(self, i: int, j: int) -> bool:
-        """Whether there is a link between two nodes in this topology."""
+        """Return whether the topology has a link between two nodes."""
         return self.links == Topology.ALL or not self.broken_for_good[max(i, j)][min(i, j)]
 
     @fault(apart=Range(1, lambda m: 2 if m.partitions == 0 else max(2, 2 ** (m.n - 1))))
@@ -114,7 +115,7 @@ class Partitions(Crashes):
         self.disconnect(j, i)
 
     def break_link(self, i: int, j: int) -> None:
-        """What is on its way from ``i`` to ``j`` is lost, and what follows."""
+        """Break the link from ``i`` to ``j``, and drop the messages in transit on it."""
         self.broken[i][j] = True
         self.disconnect(j, i)
 

@@ -1,4 +1,4 @@
-"""``Party``: who takes part in a run and is no node, such as a lock service, a database or clients."""
+"""``Party``: external processes that are not nodes, such as a lock service, a database or clients."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from conclave.language.types import IntType, Plain, Type
 
 @dataclass(frozen=True)
 class PartyType(IntType):
-    """Numbers that have names."""
+    """A range of process numbers with display names."""
 
     names: tuple[str, ...]
 
@@ -28,7 +28,7 @@ class PartyType(IntType):
 
 
 class Parties(Domain[int]):
-    """Several parties of one kind: a type, numbered after the nodes."""
+    """A group of external processes of one kind: a type whose values are numbered after the nodes."""
 
     def __init__(self, title: str, count: Bound, crashes: Bound, restarts: Bound, actor: Any = None) -> None:
         self.title = title
@@ -39,28 +39,28 @@ class Parties(Domain[int]):
 
     def resolve(self, known: Mapping[str, Any], model: Any) -> PartyType:
         start = _nodes(known, model)
-        for other in model.declared_parties.values():
-            count = number_of(other, "count", model)
-            if other is self:
+        for party in model.declared_parties.values():
+            count = number_of(party, "count", model)
+            if party is self:
                 names = (self.title,) if isinstance(self, OneParty) else [f"{self.title} {k}" for k in range(count)]
                 return PartyType(start, start + count - 1, tuple(names))
             start += count
         raise ModelMistake(f"{self.title} is no party of this model", "declare it in the body of the class")
 
     def check_name(self, name: str) -> None:
-        """Raise ``ModelMistake`` where a declaration under this name would be read as something else."""
-        is_one = isinstance(self, OneParty)
-        if name[:1].isupper() == is_one:
-            given = name.lower() if is_one else name.capitalize()
+        """Raise ``ModelMistake`` unless ``name`` is lower case for a single party and capitalized for a group."""
+        is_single = isinstance(self, OneParty)
+        if name[:1].isupper() == is_single:
+            suggestion = name.lower() if is_single else name.capitalize()
             raise ModelMistake(
-                f"{name} is {'one party' if is_one else 'a type'}, but its name says otherwise",
-                f"names of types alone start with a capital letter: {given} = Party(...)",
+                f"{name} is {'one party' if is_single else 'a type'}, but its name says otherwise",
+                f"names of types alone start with a capital letter: {suggestion} = Party(...)",
                 self.position,
             )
 
 
 class OneParty(Parties):
-    """A single party: a type with one value, which is what a rule sees in ``self.store``."""
+    """A single external process: a type with one value, which rules read as ``self.store``."""
 
     if TYPE_CHECKING:
 
@@ -82,9 +82,9 @@ def Party(
 ) -> Parties:
     """Declare an external process: ``store = Party("store")``, or several: ``Store = Party("store", count=3)``.
 
-    Everybody is up all the time, unless ``crashes`` says how many crashes there may be in a run, and ``restarts`` how
-    many of them are followed by a restart (``UNLIMITED``: any number). ``forget_party`` and ``wake_party`` say what a
-    party loses and does then. In the body of an ``Actor``, ``actor`` is the class of the party's own code.
+    crashes: the maximum number of crashes in a run (``UNLIMITED``: any number). By default a party is always up.
+    restarts: the maximum number of restarts. ``forget_party`` and ``wake_party`` define the effects of both faults.
+    actor: in the body of an ``Actor``, the class that implements the party.
     """
     if not isinstance(name, str) or not name:
         raise mistake_here(f"{name!r} is no name of a party", 'write what reports are to call it: Party("store")')
@@ -94,42 +94,40 @@ def Party(
 
 
 def _nodes(known: Mapping[str, Any], model: Any) -> int:
-    """The first number that no node has."""
     node = getattr(type(model), "Node", None)
-    of = None if node is None else declared(node).resolve(known, model)
-    return of.most + 1 if isinstance(of, IntType) else 0
+    node_type = None if node is None else declared(node).resolve(known, model)
+    return node_type.most + 1 if isinstance(node_type, IntType) else 0
 
 
 def number_of(party: Parties, name: str, model: Any) -> int:
-    """How many there are (``count``), or how often they may crash or restart; raises ``ModelMistake`` for nonsense."""
+    """Evaluate a party's ``count``, ``crashes`` or ``restarts``; raise ``ModelMistake`` if it is invalid."""
     number = evaluate(getattr(party, name), model.parameters, model)
-    least = 1 if name == "count" else UNLIMITED
-    if not isinstance(number, int) or isinstance(number, bool) or number < least:
+    minimum = 1 if name == "count" else UNLIMITED
+    if not isinstance(number, int) or isinstance(number, bool) or number < minimum:
         raise ModelMistake(
             f"{name}={number!r} of the party {party.title}",
-            f"give a whole number of at least {max(least, 0)}",
+            f"give a whole number of at least {max(minimum, 0)}",
             party.position,
         )
     return number
 
 
 def everybody(model: Any) -> IntType | None:
-    """One type for all parties of a model; None where it has none."""
-    of = [party.resolve(model.parameters, model) for party in model.declared_parties.values()]
-    return together(of) if of else None
+    party_types = [party.resolve(model.parameters, model) for party in model.declared_parties.values()]
+    return together(party_types) if party_types else None
 
 
 def together(ends: Sequence[Type]) -> PartyType:
-    """One type for the ends of a network between parties of several types."""
+    """Return one type that covers several disjoint types of network endpoints."""
     names: dict[int, str] = {}
-    for of in ends:
-        if not isinstance(of, IntType):
-            raise ModelMistake(f"a Network between {of} and others", "use numbers for its nodes: Node = Range(3)")
-        if any(number in names for number in of):
+    for end in ends:
+        if not isinstance(end, IntType):
+            raise ModelMistake(f"a Network between {end} and others", "use numbers for its nodes: Node = Range(3)")
+        if any(number in names for number in end):
             raise ModelMistake(
-                f"a Network between types that share {of.show(next(k for k in of if k in names))}",
+                f"a Network between types that share {end.show(next(k for k in end if k in names))}",
                 'name each type once; declare who is no node as a party: Client = Party("client", count=3)',
             )
-        names.update((number, of.show(number)) for number in of)
-    least, most = min(names), max(names)
-    return PartyType(least, most, tuple(names.get(k, str(k)) for k in range(least, most + 1)))
+        names.update((number, end.show(number)) for number in end)
+    low, high = min(names), max(names)
+    return PartyType(low, high, tuple(names.get(k, str(k)) for k in range(low, high + 1)))

@@ -1,4 +1,4 @@
-"""Parties that go down and come back: the steps that a model gets for those that may crash, and what these count in."""
+"""The crash and restart rules of external processes, and the variables that they need."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from conclave.language.types import BoolType, IntType, MapType, Type
 
 
 def party_variables(model: Any) -> Iterator[tuple[str, Type, Any]]:
-    """Name, type and initial value of the variables that tell who is up; none where no party may crash."""
+    """Yield the name, type and initial value of each variable for party crashes; nothing if none can crash."""
     parties = model.declared_parties.values()
     crashes, restarts = ([max(number_of(p, name, model), 0) for p in parties] for name in ("crashes", "restarts"))
     if any(_crashing(model)):
@@ -26,24 +26,24 @@ def party_variables(model: Any) -> Iterator[tuple[str, Type, Any]]:
 
 
 def _crashing(model: Any) -> Iterator[tuple[int, Parties]]:
-    """The parties that may crash, each with its number among all that are declared."""
+    """Yield each party that can crash, with its index among the declared parties."""
     for k, party in enumerate(model.declared_parties.values()):
         if number_of(party, "crashes", model) != 0:
             yield k, party
 
 
 def crash_rules(model: Any) -> Iterator[Rule]:
-    """The steps by which parties crash and restart, such as ``crash_store``."""
+    """Yield the rules by which parties crash and restart, such as ``crash_store``."""
     taken = set(dir(type(model)))
     for k, party in _crashing(model):
-        for word, bound, step in (("crash", "crashes", _crash), ("restart", "restarts", _restart)):
-            most, name = number_of(party, bound, model), f"{word}_{party.name}".lower()
-            if most == 0:
+        for verb, bound, make_method in (("crash", "crashes", _crash), ("restart", "restarts", _restart)):
+            budget, name = number_of(party, bound, model), f"{verb}_{party.name}".lower()
+            if budget == 0:
                 continue
             if name in taken:
-                raise ModelMistake(f"{name} is the {word} of {party.title}", "choose another name", party.position)
+                raise ModelMistake(f"{name} is the {verb} of {party.title}", "choose another name", party.position)
             taken.add(name)
-            function = step(k, most != UNLIMITED)
+            function = make_method(k, budget != UNLIMITED)
             parameter = RuleParameter("party", party.resolve(model.parameters, model), drawn=False)
             yield Rule(
                 name,
@@ -57,13 +57,12 @@ def crash_rules(model: Any) -> Iterator[Rule]:
                 0,
                 function.__doc__ or "",
                 party.position,
-                is_bounded=most != UNLIMITED,
+                is_bounded=budget != UNLIMITED,
             )
 
 
 @cache
 def _crash(k: int, is_bounded: bool) -> Callable[..., None]:
-    """How one of the parties that were declared as number ``k`` crashes."""
 
     def crash(self: Any, party: int) -> None:
         """A party goes down, and with it all that is on its way to it."""
@@ -80,7 +79,6 @@ def _crash(k: int, is_bounded: bool) -> Callable[..., None]:
 
 @cache
 def _restart(k: int, is_bounded: bool) -> Callable[..., None]:
-    """How one of the parties that were declared as number ``k`` comes back."""
 
     def restart(self: Any, party: int) -> None:
         """A party comes back; it knows what ``forget_party`` left."""

@@ -19,14 +19,14 @@ MOST_CASES = 64
 
 @dataclass(frozen=True)
 class Pattern:
-    """A set of runs, given by formulas about one state. All formulas in a field apply.
+    """A set of runs, described by state formulas. All formulas in a field apply.
 
     first: holds in the initial state.
     trigger: holds in some state; if it is empty, the initial state is the trigger.
-    within: holds from the trigger on.
-    lasting: holds from some state on.
+    invariant: holds from the trigger on.
+    persistent: holds from some state on.
     recurring: each holds infinitely often.
-    ceasing: names of steps that are taken only finitely often.
+    finite_steps: names of steps that are taken only finitely often.
     """
 
     first: tuple[Normal, ...] = ()
@@ -38,13 +38,13 @@ class Pattern:
 
 
 def patterns_of(formula: Normal) -> list[Pattern] | None:
-    """Patterns that cover all runs that satisfy a formula; None if that takes more than ``MOST_CASES``."""
+    """Return patterns that cover all runs that satisfy a formula; None if that takes more than ``MAX_CASES``."""
     cases = list(islice(_cases(formula), MOST_CASES + 1))
     return None if len(cases) > MOST_CASES else [_pattern(conjuncts) for conjuncts in cases]
 
 
 def _cases(formula: Normal) -> Iterator[list[Normal]]:
-    """A formula as a disjunction of conjunctions, as far as that brings temporal operators to the top."""
+    """Split a formula into a disjunction of conjunctions, as far as that exposes temporal operators."""
     if isinstance(formula, All):
         for chosen in product(*(islice(_cases(part), MOST_CASES + 1) for part in in_order(formula.parts))):
             yield [part for case in chosen for part in case]
@@ -61,7 +61,7 @@ def _cases(formula: Normal) -> Iterator[list[Normal]]:
 def _pattern(conjuncts: list[Normal]) -> Pattern:
     pattern = _with_always(Pattern(first=tuple(filter(_is_of_state, conjuncts))), conjuncts, from_trigger=True)
     for conjunct in conjuncts:
-        if isinstance(conjunct, Till):  # its left side is dropped
+        if isinstance(conjunct, Till):  # Its left operand is dropped.
             later = _conjuncts(conjunct.right)
             trigger = () if pattern.trigger else tuple(filter(_is_of_state, later))
             pattern = _with_always(replace(pattern, trigger=pattern.trigger or trigger), later, bool(trigger))
@@ -69,7 +69,7 @@ def _pattern(conjuncts: list[Normal]) -> Pattern:
 
 
 def _with_always(pattern: Pattern, conjuncts: list[Normal], from_trigger: bool) -> Pattern:
-    """Adds the conjuncts of the form "always p", which apply from the trigger on, or else from some state on."""
+    """Add the conjuncts of the form "always p", which apply from the trigger on, or else from some state on."""
     bodies = [conjunct.right for conjunct in conjuncts if isinstance(conjunct, Freed) and conjunct.left == NO]
     for part in (part for body in bodies for part in _conjuncts(body)):
         if _is_of_state(part) and from_trigger:

@@ -1,9 +1,8 @@
-"""Properties: what must hold, in which states it is asked, and what must hold of runs.
+"""State properties and temporal properties, their decorators, and their discovery in models and modules.
 
-A property of states is a function of the model that returns a truth value; a decorator says in which reachable
-states it is asked (``in_every_state``, ``when_quiescent``, ``when_stuck``). A temporal property is a function of the
-model, with its parameters known, that returns a formula about runs (``temporal``). Note that ``always`` is an
-operator of formulas (``conclave.language.formula``), not a decorator.
+A state property is a Boolean function of the model. A decorator selects the reachable states in which it is checked:
+``in_every_state``, ``when_quiescent`` or ``when_stuck``. A temporal property (``temporal``) is a function of the bound
+model that returns a formula. ``always`` is an operator in ``conclave.language.formula``, not a decorator.
 """
 
 from __future__ import annotations
@@ -28,7 +27,7 @@ G = TypeVar("G", bound=Callable[..., Any])
 
 
 class Scope(Enum):
-    """In which reachable states a property is asked."""
+    """The reachable states in which a property is checked."""
 
     ALWAYS = "always"
     QUIESCENT = "quiescent"
@@ -39,9 +38,9 @@ SCOPE = "__conclave_scope__"
 
 
 def is_asked_beside(rule: Rule, scope: Scope) -> bool:
-    """Whether a property of this scope is asked where the rule has a step.
+    """Return whether a property of this scope is checked in states in which ``rule`` is enabled.
 
-    A message that may never come keeps nobody waiting: the state is as if the step were not there.
+    Optional deliveries on monotonic networks do not count as enabled steps.
     """
     return scope is Scope.ALWAYS or rule.may_never_come or (scope is Scope.QUIESCENT and rule.kind is RuleKind.FAULT)
 
@@ -69,7 +68,7 @@ LACKING = "__conclave_lacking__"
 
 
 def told_by(teller: Callable[[Any], str]) -> Callable[[F], F]:
-    """Say of a property of states how to tell a state that violates it: a function of the model that returns words."""
+    """Give a state property a function of the model that describes a violating state."""
 
     def mark(function: F) -> F:
         setattr(function, TOLD_BY, teller)
@@ -80,9 +79,10 @@ def told_by(teller: Callable[[Any], str]) -> Callable[[F], F]:
 
 @dataclass(frozen=True)
 class Lacking:
-    """What a model lacks in which no state could violate a property: ``what``, in words.
+    """Explains why a property cannot be violated in some models.
 
-    is_left_out: whether the property is not asked there; otherwise it holds, and is reported as vacuous.
+    missing: describes the feature that such a model lacks.
+    is_left_out: whether the property is then not checked, rather than reported as vacuous.
     """
 
     what: str
@@ -90,7 +90,7 @@ class Lacking:
 
 
 def empty_where(what: str, is_left_out: bool = False) -> Callable[[F], F]:
-    """Say of a property of states what is lacking where no state could violate it: see ``Lacking``."""
+    """Declare what a model lacks if no state could violate this state property; see ``Vacuity``."""
 
     def mark(function: F) -> F:
         setattr(function, LACKING, Lacking(what, is_left_out))
@@ -101,10 +101,10 @@ def empty_where(what: str, is_left_out: bool = False) -> Callable[[F], F]:
 
 @dataclass(frozen=True)
 class Property:
-    """A named predicate over the states of a model: a function of the model that returns a truth value.
+    """A named state predicate: a Boolean function of the model.
 
-    is_witness: the author asks for a state in which it is false, so that the verdict is the opposite one.
-    is_about_steps: it says that all steps out of the state are allowed; see ``runs/step_properties.py``.
+    is_witness: the goal is a state in which the predicate is false, so the verdict is inverted.
+    is_about_steps: the predicate states that all outgoing steps are allowed; see ``runs/step_properties.py``.
     """
 
     name: str
@@ -115,24 +115,21 @@ class Property:
 
     @property
     def is_plain(self) -> bool:
-        """Whether it is just what its function says of each state; an engine that knows no other kind says unknown."""
+        """Whether this is an ordinary state property. Engines that support no other kind report unknown."""
         return not self.is_witness and not self.is_about_steps
 
     @property
     def told_by(self) -> Callable[[Any], str] | None:
-        """What tells a state that violates the property in words, if anything does."""
-        teller: Callable[[Any], str] | None = getattr(self.function, TOLD_BY, None)
-        return teller
+        describer: Callable[[Any], str] | None = getattr(self.function, TOLD_BY, None)
+        return describer
 
     @property
     def lacking(self) -> Lacking | None:
-        """What is lacking where no state could violate the property, if it says so."""
         lacking: Lacking | None = getattr(self.function, LACKING, None)
         return lacking
 
     @property
     def doc(self) -> str:
-        """What the property means, from its docstring."""
         return inspect.getdoc(self.function) or ""
 
 
@@ -142,18 +139,18 @@ def no_model_error(m: Any) -> bool:
 
 
 NO_MODEL_ERROR = Property("no model error", Scope.ALWAYS, no_model_error)
-"""True of every state: what is left of it is that no step is a fault, which is checked along with every property."""
+"""A trivial invariant. Checking it still finds model errors, since every check looks for those."""
 
 
 @dataclass(frozen=True)
 class LeftOut:
-    """What a temporal property returns instead of a formula if there is nothing to check, and why."""
+    """Returned by a temporal property instead of a formula if there is nothing to check, with the reason."""
 
     reason: str
 
 
 def forgets_nothing(model: Model) -> bool:
-    """Whether a network of the model loses, duplicates and reorders messages without bound."""
+    """Return whether some network loses, duplicates and reorders messages without bound."""
     return any(links.forgets_nothing for links in model.networks.values())
 
 
@@ -164,7 +161,7 @@ def left_out(reason: str) -> LeftOut:
 
 @dataclass(frozen=True)
 class Telling:
-    """How a temporal property is reported; see ``temporal``."""
+    """The arguments of ``temporal`` that control how a property is reported."""
 
     otherwise: str = ""
     told_by: Callable[[Any], str] | None = None
@@ -190,14 +187,14 @@ def temporal(*bare: Any, **telling: Any) -> Any:
             '''Every fair run elects a leader.'''
             return eventually(self.somebody_leads)
 
-    It is called once, with the parameters of the model known, but for no state in particular: predicates go into the
-    formula as functions and are not called. ``left_out(reason)`` in place of a formula says that there is nothing to
-    ask with these parameters.
+    It is called once, on the bound model but in no particular state, so pass predicates without calling them. Return
+    ``left_out(reason)`` if there is nothing to check with these parameters.
 
-    otherwise: what is wrong with a run that violates it, such as "no live node leads". told_by: a function of the
-    model that tells a reader in words what to look at in a state. witness: a function of the model that returns a
-    formula about one moment (predicates and steps, no operators of time); if no moment of any run is such, the
-    property says nothing, and is reported as vacuous, with ``lacking`` as the reason.
+    otherwise: describes what is wrong with a violating run, such as "no live node leads".
+    told_by: a function of the model that describes the relevant part of a state.
+    witness: a function of the model that returns a formula over predicates and steps, without temporal operators. If it
+        holds at no position of any run, the property is reported as vacuous.
+    lacking: the reason that is reported in that case.
     """
     if bare and (len(bare) > 1 or telling or not hasattr(bare[0], "__code__")):
         raise ModelMistake("@temporal is put on a function", "write @temporal, or @temporal(otherwise='...')")
@@ -210,52 +207,49 @@ def temporal(*bare: Any, **telling: Any) -> Any:
 
 @dataclass(frozen=True)
 class TemporalProperty:
-    """A named property of the runs of a model: a function of the model that returns a formula."""
-
     name: str
     function: Callable[[Any], Any]
     telling: Telling = Telling()
 
     @property
     def doc(self) -> str:
-        """What the property means, from its docstring."""
         return inspect.getdoc(self.function) or ""
 
     def formula(self, model: Model) -> Formula | LeftOut:
-        """The formula for a bound model, or why it is not asked; ``ModelMistake`` where there is none to be had."""
-        made = self._made(self.function, model)
-        if isinstance(made, Formula) and is_branching(made) and forgets_nothing(model):
+        """Return the formula for a bound model, or why it is not checked; raise ``ModelMistake`` if it is invalid."""
+        result = self._made(self.function, model)
+        if isinstance(result, Formula) and is_branching(result) and forgets_nothing(model):
             return left_out("what is reachable depends on which messages are permanently lost, which is unknown")
-        return made
+        return result
 
     def witness(self, model: Model) -> Formula | None:
-        """What must be true at some moment of some run lest the property be empty; None for nothing."""
+        """Return the formula that must hold somewhere for the property not to be vacuous, if there is one."""
         if self.telling.witness is None:
             return None
-        made = self._made(self.telling.witness, model)
-        return None if isinstance(made, LeftOut) else made
+        result = self._made(self.telling.witness, model)
+        return None if isinstance(result, LeftOut) else result
 
     def _made(self, function: Callable[[Any], Any], model: Model) -> Formula | LeftOut:
-        place = position_of(function)
+        position = position_of(function)
         try:
             with redirect_stdout(sys.stderr), model.in_no_state(), _methods_in_formulas(model):
-                made = function(model)
-            return made if isinstance(made, LeftOut) else not_too_deep(formula(made))
+                result = function(model)
+            return result if isinstance(result, LeftOut) else not_too_deep(formula(result))
         except ModelMistake:
             raise
-        except ConclaveError as problem:
-            raise ModelMistake(f"the property {self.name}: {problem}", "", place) from None
-        except Exception as problem:
+        except ConclaveError as error:
+            raise ModelMistake(f"the property {self.name}: {error}", "", position) from None
+        except Exception as error:
             raise ModelMistake(
-                f"the property {self.name} raised {type(problem).__name__}: {problem}",
+                f"the property {self.name} raised {type(error).__name__}: {error}",
                 "return a formula, such as eventually(self.somebody_leads), with predicates that are not called",
-                place,
+                position,
             ) from None
 
 
 @contextmanager
 def _methods_in_formulas(model: Model) -> Iterator[None]:
-    """While the block runs, methods of the model combine to formulas; Python's ``and`` would take one for true."""
+    """Within the block, make the model's methods formula operands, so that ``and`` cannot treat one as true."""
     names = [name for name in dir(type(model)) if not hasattr(Model, name)]
     functions = {name: function for name in names if inspect.isfunction(function := getattr(type(model), name))}
     model.__dict__.update({name: Method(model, function) for name, function in functions.items()})
@@ -267,12 +261,10 @@ def _methods_in_formulas(model: Model) -> Iterator[None]:
 
 
 def invariants_of(model: Model) -> list[Property]:
-    """The properties that the model itself carries (methods marked ``@invariant``)."""
     return _in_every_state(model, model.invariant_names)
 
 
 def lemmas_of(model: Model) -> list[Property]:
-    """What the model states of itself for proofs (methods marked ``@lemma``)."""
     return _in_every_state(model, model.lemma_names)
 
 
@@ -281,7 +273,7 @@ def _in_every_state(model: Model, names: Sequence[str]) -> list[Property]:
 
 
 def properties_in(module: Any) -> list[Property]:
-    """The properties of states that a module defines, in order."""
+    """Return the state properties that a module defines, in order."""
     return [
         Property(name.replace("_", " "), getattr(value, SCOPE), value)
         for name, value in vars(module).items()
@@ -290,7 +282,7 @@ def properties_in(module: Any) -> list[Property]:
 
 
 def temporal_in(module: Any) -> list[TemporalProperty]:
-    """The temporal properties that a module defines, in order."""
+    """Return the temporal properties that a module defines, in order."""
     return [
         TemporalProperty(name.replace("_", " "), value, getattr(value, TEMPORAL))
         for name, value in vars(module).items()
@@ -299,10 +291,10 @@ def temporal_in(module: Any) -> list[TemporalProperty]:
 
 
 def temporal_of(model: Model) -> list[TemporalProperty]:
-    """The temporal properties that the model itself carries (methods marked ``@temporal``), base classes first."""
-    found = []
+    """Return the model's ``@temporal`` methods as properties, those of base classes first."""
+    properties = []
     for name in model.temporal_names:
         mark = mark_of(type(model), name)
         assert mark is not None
-        found.append(TemporalProperty(name.replace("_", " "), getattr(type(model), name), mark[1]))
-    return found
+        properties.append(TemporalProperty(name.replace("_", " "), getattr(type(model), name), mark[1]))
+    return properties

@@ -1,4 +1,4 @@
-"""Rules: the decorators that make a method a step, and ``when``, which disables one."""
+"""The decorators that turn a method into a rule, and the guards ``when`` and ``within``."""
 
 from __future__ import annotations
 
@@ -17,45 +17,41 @@ F = TypeVar("F", bound=Callable[..., Any])
 
 
 class Fairness(Enum):
-    """What a run owes an instance of a rule."""
-
     NONE = "none"
     WEAK = "weak"
     STRONG = "strong"
 
 
 class Per(Enum):
-    """Which steps count as one for fairness: it is enabled if one of them is, and taken if one of them is."""
+    """Which steps share a fairness constraint. A group is enabled, or taken, if one of its steps is."""
 
-    STEP = ""  # each value of the parameters, and each message, by itself
+    STEP = ""  # each choice of arguments and message separately
     RULE = "rule"
-    NODE = "node"  # across all rules that say so
+    NODE = "node"  # across all rules with this setting
     RULE_AND_NODE = "rule and node"
 
 
 class RuleKind(Enum):
-    """Who takes the step: the algorithm, a delivery of the network, or the environment."""
-
     RULE = "rule"
     RECEIVE = "receive"
     FAULT = "fault"
 
 
 class Timing(Enum):
-    """What a step is to time, in a model that has timers."""
+    """How a step relates to time in a model with timers."""
 
-    LATE = "late"  # it may come as late as it likes
-    PROMPT = "prompt"  # time does not pass while it is possible
-    TICK = "tick"  # it is time that passes
+    LATE = "late"  # can be delayed arbitrarily
+    PROMPT = "prompt"  # urgent: time cannot pass while it is enabled
+    TICK = "tick"  # advances time
 
 
 FIRST_NODE = object()
-"""The step is that of the first parameter which ranges over the nodes."""
+"""Default of ``by=``: the actor is the first parameter that ranges over the nodes."""
 
 
 @dataclass
 class RuleMark:
-    """What a decorator noted on a method."""
+    """The arguments of a rule decorator, attached to the method."""
 
     kind: RuleKind
     fairness: Fairness
@@ -69,7 +65,7 @@ class RuleMark:
 
 
 def _declared(parameters: dict[str, Any]) -> dict[str, Domain[Any]]:
-    return {name: listed(of, f"the parameter {name} of a rule") for name, of in parameters.items()}
+    return {name: listed(spec, f"the parameter {name} of a rule") for name, spec in parameters.items()}
 
 
 _FAIR: dict[str | None, tuple[Fairness, Per]] = {None: (Fairness.NONE, Per.STEP)} | {
@@ -79,11 +75,11 @@ _FAIR: dict[str | None, tuple[Fairness, Per]] = {None: (Fairness.NONE, Per.STEP)
 }
 
 FAIR = "__fair__"
-"""Where a class keeps the fairness that takes the place of the default: ``class Mine(Model, fair=...)``."""
+"""Class attribute that holds the default fairness set by ``class Mine(Model, fair=...)``."""
 
 
 def fairness_of(fair: object, name: str) -> tuple[Fairness, Per]:
-    """What an argument ``fair=`` of a rule or class says; raises ``ModelMistake`` if it is none."""
+    """Parse the ``fair=`` argument of a rule or class; raise ``ModelMistake`` if it is invalid."""
     if (fair is None or isinstance(fair, str)) and fair in _FAIR:
         return _FAIR[fair]
     groups = 'for a group of steps, "weak per rule", "weak per node" or "weak per rule and node"'
@@ -115,26 +111,24 @@ def rule(
     may_hang: bool = False,
     **parameters: Any,
 ) -> Any:
-    """A step of the algorithm, for every combination of values of its parameters.
+    """A step of the algorithm, with one instance for every combination of parameter values.
 
-    ``@rule(i=Node)``: one instance for each node. Each instance is weakly fair by default (one that stays
-    enabled is taken in the end); ``fair="strong"``: one enabled again and again is taken; ``fair=None``:
-    it may be put off for ever. ``fair="weak per rule"`` makes all instances one for fairness, ``"weak per node"`` all
-    steps of a node in rules that say so, ``"weak per rule and node"`` its steps of this rule; likewise ``"strong"``.
+    ``@rule(i=Node)`` has one instance for each node.
 
-    The step is that of the first parameter which ranges over ``Node``, and a node that is down takes none.
-    ``by="i"`` names another one, as a step of a part of the nodes needs it: ``@rule(i=Range(1, n), by="i")``;
-    ``by=None``: it is no node's step.
-
-    ``prompt=True``: time does not overtake it. In a model with timers, no time passes while the step is possible.
-
-    ``may_hang=True``: it is a step of the half of a node that may hang while the other half goes on; see ``Clocks``.
+    fair: with ``"weak"``, an instance that stays enabled is eventually taken; with ``"strong"``, so is one that is
+        enabled infinitely often; with None, it can be postponed forever. ``"weak per rule"`` applies to all instances
+        as a group, ``"weak per node"`` to a node's steps in all rules with this setting, and ``"weak per rule and
+        node"`` to a node's steps in this rule; likewise for ``"strong"``.
+    by: the parameter that is the acting node, which must be up. The default is the first that ranges over ``Node``.
+        Name it if it ranges over a subset: ``@rule(i=Range(1, n), by="i")``. None means that no node takes the step.
+    prompt: the step is urgent. In a model with timers, time does not pass while it is enabled.
+    may_hang: the step belongs to the part of a node that can hang while the rest continues; see ``Clocks``.
     """
     if bare and (len(bare) > 1 or parameters or not hasattr(bare[0], "__code__")):
         raise mistake_here("@rule takes its parameters by name", "write @rule(i=Node)")
     if by is not FIRST_NODE and by is not None and by not in list(parameters):
-        known = " or ".join(f'by="{name}"' for name in parameters)
-        raise mistake_here(f"by={by!r} names no parameter of the rule", f"write {known or 'nothing'}, or by=None")
+        choices = " or ".join(f'by="{name}"' for name in parameters)
+        raise mistake_here(f"by={by!r} names no parameter of the rule", f"write {choices or 'nothing'}, or by=None")
 
     def decorate(function: F) -> F:
         return put_mark(
@@ -182,25 +176,23 @@ def receive(
     may_hang: bool = False,
     **parameters: Any,
 ) -> Callable[[F], F]:
-    """The step of a node that takes a message off a link: ``def on_message(self, i, sender, message)``.
+    """The step in which a node receives a message: ``def on_message(self, i, sender, message)``.
 
-    There is one instance for each message that may arrive next: the head of a FIFO link, any message of
-    an unordered one. Further parameters may be drawn or chosen as in ``@rule``.
+    There is one instance for each deliverable message: the head of a FIFO link, or any message of an unordered one.
+    Further parameters, random or nondeterministic, work as in ``@rule``.
 
-    ``at=store``: what the ``store`` does with a message. One without ``at`` is for all who have none of their own.
-
-    A message that can arrive from some time on does arrive (``fair="weak"``). That says nothing of a link that loses
-    every message before it arrives; ``fair="strong"``: a message that is sent again and again, so that it can
-    arrive again and again, does arrive again and again, however many are lost.
-
-    ``prompt=True``: messages are faster than timers. No time passes while one can arrive. ``may_hang=True``: as in
-    ``rule``.
+    at: the receivers that use this rule, as in ``at=store``. A rule without ``at`` serves all others.
+    fair: with ``"weak"``, a message that stays deliverable eventually arrives, but a link may still lose every message
+        first. With ``"strong"``, a message that is deliverable infinitely often arrives infinitely often, however many
+        copies are lost.
+    prompt: messages are faster than timers. Time does not pass while one is deliverable.
+    may_hang: as in ``rule``.
     """
     from conclave.language.network import Network
 
     if not isinstance(network, Network):
-        given = f"a {type(network).__name__}" if isinstance(network, Domain) else repr(network)
-        raise mistake_here(f"@receive is given {given}, not a network", "write @receive(net), net = Network(...)")
+        description = f"a {type(network).__name__}" if isinstance(network, Domain) else repr(network)
+        raise mistake_here(f"@receive is given {description}, not a network", "write @receive(net), net = Network(...)")
 
     def decorate(function: F) -> F:
         return put_mark(
@@ -222,10 +214,10 @@ def receive(
 
 
 def when(condition: bool) -> None:
-    """The guard of a step: it is not enabled if ``condition`` is false, wherever in the body it stands.
+    """The guard of a step: it is disabled if ``condition`` is false, wherever in the body the call is.
 
-    What went wrong before does not count then, if Python can go on behind it: an assertion that fails, a number that
-    leaves its range, a bound that is passed. A missing key, a full queue and the like are model errors all the same.
+    A false guard also cancels earlier errors that execution can continue after: a failed assertion, a number out of
+    range, or an exceeded bound. A missing key, a full queue and the like remain model errors.
     """
     if not condition:
         raise Disabled
@@ -234,8 +226,8 @@ def when(condition: bool) -> None:
 def within(condition: bool) -> None:
     """A bound of the model: it stops if ``condition`` is false, although the algorithm would continue.
 
-    Such a state is at the *horizon*. Unless only a fault leads further, it is neither at rest nor stuck. What comes
-    behind it refutes nothing; what went wrong before does: ``within(self.ballot[i] < self.ballots)``.
+    Example: ``within(self.ballot[i] < self.ballots)``. A state in which a bound cuts off a step is on the *horizon*. It
+    is neither quiescent nor terminal, unless only faults are cut off. Errors before the call count; later ones do not.
     """
     if not condition:
         go_beyond()
@@ -247,5 +239,5 @@ def invariant(function: F) -> F:
 
 
 def initial(function: F) -> F:
-    """A condition on initial states: of those that the variables allow, the model starts in the ones where it holds."""
+    """A constraint on initial states: the model starts only in those in which this method returns true."""
     return put_mark(function, INITIAL, True)

@@ -37,7 +37,7 @@ GUARDED_TREE = "__conclave_guarded_tree__"
 
 
 def names_gained_by(cls: type) -> list[str]:
-    """The new names that a class defines itself, if it is a shipped model."""
+    """Return the new names that a class defines itself, if it is a shipped model."""
     return [name for name in GAINED.get(cls.__module__, ()) if name in vars(cls)]
 
 
@@ -54,7 +54,7 @@ def guard_uses(cls: type, names: Collection[str]) -> None:
 
 @cache
 def _guarded(function: FunctionType) -> FunctionType:
-    """A guarded copy of a function. The original stays unchanged, because the front end caches by function."""
+    """Return a guarded copy of a function. The original stays unchanged, because the front end caches by function."""
     code = function.__code__
     module = ast.parse("".join(linecache.getlines(code.co_filename)))
     (tree,) = (
@@ -65,7 +65,7 @@ def _guarded(function: FunctionType) -> FunctionType:
     )
     class_name = function.__qualname__.rpartition(".")[0]
     _Guards(code.co_varnames[0], GAINED[function.__module__], class_name).visit(tree)
-    # The whole module is compiled, so that super() has its class around it.
+    # Compile the whole module, so that super() finds its enclosing class.
     compiled = compile(ast.fix_missing_locations(module), code.co_filename, "exec", dont_inherit=True)
     for name in function.__qualname__.split("."):
         (compiled,) = (inner for inner in compiled.co_consts if isinstance(inner, CodeType) and inner.co_name == name)
@@ -101,7 +101,7 @@ class _Guards(ast.NodeTransformer):
         return self.generic_visit(node)
 
     def _new_name(self, node: ast.AST) -> str | None:
-        """The new name in ``self.name`` or ``self.name[...]``; None for any other expression."""
+        """Return the new name in ``self.name`` or ``self.name[...]``; None for any other expression."""
         match node:
             case ast.Subscript(value=value):
                 return self._new_name(value)

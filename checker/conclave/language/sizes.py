@@ -1,7 +1,7 @@
-"""Sizes that an author leaves open: a queue, bag or link without a capacity, and the range of ``int``.
+"""Open sizes: capacities of queues, bags and links that a model omits, and the range of ``int``.
 
-A bound model always has finite types, so each open size has a value in it. A step that needs more ends in an
-``Overflow``, and ``checking/sizing.py`` searches again with more room. Nothing else may depend on an open size.
+A bound model has only finite types, so it gives each open size a value. A step that needs more raises ``Overflow``, and
+``checking/sizing.py`` repeats the search with a larger value. Nothing else may depend on an open size.
 """
 
 from __future__ import annotations
@@ -16,24 +16,28 @@ from conclave.base.errors import ModelFault, ModelMistake, Position
 M = TypeVar("M")
 
 SIZES = "__sizes__"
-"""The key under which ``model.parameters`` holds the sizes that were enlarged, so that copies of a model have them."""
+"""Key of the enlarged sizes in ``model.parameters``. They are stored there so that copies of a model have them."""
 
 INT = "int"
-"""The size of ``int``: the numbers from 0 that it holds. One range serves all, so that their types are equal."""
+"""Name of the size that counts the non-negative values of ``int``. All uses share it, so their types are equal."""
 NEGATIVE = "-int"
-"""The numbers below 0 that ``int`` holds."""
+"""Name of the size that counts the negative values of ``int``."""
 
 FIRST = 4
-"""The numbers of ``int``, and the room of a queue or bag, in the first search."""
+"""The size of ``int``, and the capacity of queues and bags, in the first search."""
 ENDLESS = 1 << 62
-"""What an ``Overflow`` needs that knows that no room suffices; its words say why."""
+"""``Overflow.needed`` if no finite size is enough; the error message gives the reason."""
 ROOMY = 256
-"""The room of queues, bags and links in a model that is only interpreted."""
+"""Capacity of queues, bags and links in a model that is only interpreted."""
 
 
 @dataclass(frozen=True)
 class Size:
-    """A bound of a type. is_open: whether the author left it out. keyword: how the author would give it, if at all."""
+    """A bound of a type.
+
+    is_open: whether the model omits it.
+    keyword: the argument that would set it, if there is one.
+    """
 
     name: str
     is_open: bool = True
@@ -41,12 +45,12 @@ class Size:
 
     @property
     def is_in_state(self) -> bool:
-        """Whether a state shows how much of it is taken: so with collections and ``int``, not with a model's own."""
+        """Whether a state shows how much of the size is used: true for collections and ``int`` only."""
         return bool(self.keyword) or self.name in (INT, NEGATIVE)
 
 
 class Overflow(ModelFault):
-    """A step needs more room than a size allows: ``needed`` at least."""
+    """Raised by a step that needs ``size`` to be at least ``needed``."""
 
     def __init__(self, problem: str, size: Size, needed: int, position: Position | None = None) -> None:
         super().__init__(problem, position)
@@ -60,53 +64,51 @@ class Overflow(ModelFault):
         return Overflow(self.problem, self.size, self.needed, position)
 
 
-def size_of(model: Any, name: str, first: int, keyword: str = "") -> int:
-    """The value that an open size has in a model: ``first``, until a step has needed more."""
-    value: int = enlarged(model).get(name, first)
+def size_of(model: Any, name: str, default: int, keyword: str = "") -> int:
+    """Register an open size and return its value in ``model``: ``default``, unless it was enlarged."""
+    value: int = enlarged(model).get(name, default)
     vars(model).setdefault("__open__", {})[Size(name, True, keyword)] = value
     return value
 
 
-def room_of(model: Any, declaration: Any, keyword: str, given: int | None, first: int = FIRST) -> tuple[Size, int]:
-    """The size of a queue, bag or network, and its value. given: what the author has said, if anything."""
-    name = next((path for path, one in declarations(type(model)) if one is declaration), type(declaration).__name__)
+def room_of(model: Any, declaration: Any, keyword: str, given: int | None, default: int = FIRST) -> tuple[Size, int]:
+    """Return the size of a queue, bag or network, and its value. ``given`` is the declared capacity, if any."""
+    name = next((path for path, d in declarations(type(model)) if d is declaration), type(declaration).__name__)
     if given is not None and name not in enlarged(model):
         return Size(name, False, keyword), given
-    return Size(name, True, keyword), size_of(model, name, first, keyword)
+    return Size(name, True, keyword), size_of(model, name, default, keyword)
 
 
 def open_sizes(model: Any) -> dict[Size, int]:
-    """The open sizes of a model, with the values that they have in it."""
     return dict(vars(model).get("__open__", {}))
 
 
 def enlarged(model: Any) -> Mapping[str, int]:
-    """The sizes that were set for a model, by name."""
-    found: Mapping[str, int] = model.parameters.get(SIZES, {})
-    return found
+    sizes: Mapping[str, int] = model.parameters.get(SIZES, {})
+    return sizes
 
 
 def resized(model: M, sizes: Mapping[str, int]) -> M:
-    """The same configuration with other sizes; raises ``ModelMistake`` where its types cannot be so large."""
+    """Return the same configuration with other sizes; raise ``ModelMistake`` if its types get too large."""
     bound: Any = model
-    again = type(model)(**{**bound.parameters, SIZES: {**enlarged(model), **sizes}})
-    vars(again)["__given__"] = bound.__given__
-    return again
+    copy = type(model)(**{**bound.parameters, SIZES: {**enlarged(model), **sizes}})
+    vars(copy)["__given__"] = bound.__given__
+    return copy
 
 
 def roomy(model: M) -> M:
-    """The same configuration with far more room than runs need that are made one by one. It is not to be compiled."""
+    """Return the same configuration with sizes far beyond what single runs need. It must not be compiled."""
     sizes = open_sizes(model)
-    for bits in (20, 14, 10, 8, 6, 4) if sizes else ():  # several numbers may have to fit into one message
-        more = {size.name: max(value, ROOMY) for size, value in sizes.items() if size.keyword}
-        more |= {size.name: max(value, 1 << bits) for size, value in sizes.items() if size.name in (INT, NEGATIVE)}
+    for bits in (20, 14, 10, 8, 6, 4) if sizes else ():  # Several numbers may have to fit into one message.
+        larger = {size.name: max(value, ROOMY) for size, value in sizes.items() if size.keyword}
+        larger |= {size.name: max(value, 1 << bits) for size, value in sizes.items() if size.name in (INT, NEGATIVE)}
         with suppress(ModelMistake):
-            return resized(model, more)
+            return resized(model, larger)
     return model
 
 
 def sizes_in_words(model: Any) -> list[str]:
-    """The open sizes as one would write them: "net capacity=4", "int as Range(0, 16)"."""
+    """Format the open sizes as declarations: "net capacity=4", "int as Range(0, 16)"."""
     sizes = open_sizes(model)
     return [
         f"int as Range({-sizes[Size(NEGATIVE)]}, {value})"
@@ -120,17 +122,17 @@ def sizes_in_words(model: Any) -> list[str]:
 
 
 def declarations(model: Any) -> Iterator[tuple[str, Any]]:
-    """The declarations of the variables of a class, and those inside of them, each with a name for its place."""
+    """Yield the path and the declaration of each variable of a class, and of everything nested in it."""
     for name, declaration in getattr(model, "declared_variables", {}).items():
         yield from parts_of(declaration, name)
 
 
 def parts_of(declaration: Any, path: str = "") -> Iterator[tuple[str, Any]]:
-    """A declaration and those inside of it. Collections inside of one another get different names."""
+    """Yield a declaration and those nested in it, with paths that distinguish nested collections."""
     yield path, declaration
-    inside = f"{path}[]" if hasattr(declaration, "capacity") or hasattr(declaration, "most") else path
+    inner_path = f"{path}[]" if hasattr(declaration, "capacity") or hasattr(declaration, "most") else path
     for value in vars(declaration).values():
-        named = value if isinstance(value, dict) else dict(enumerate(value)) if isinstance(value, tuple | list) else {}
-        for key, part in (named or {0: value}).items():
+        keyed = value if isinstance(value, dict) else dict(enumerate(value)) if isinstance(value, tuple | list) else {}
+        for key, part in (keyed or {0: value}).items():
             if hasattr(type(part), "resolve"):
-                yield from parts_of(part, f"{inside}.{key}" if isinstance(key, str) else inside)
+                yield from parts_of(part, f"{inner_path}.{key}" if isinstance(key, str) else inner_path)

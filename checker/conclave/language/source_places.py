@@ -1,4 +1,4 @@
-"""Where in the author's file a declaration stands, and what an exception out of the author's code amounts to."""
+"""Source positions in a model's files, and the conversion of its exceptions to errors with a position."""
 
 from __future__ import annotations
 
@@ -17,11 +17,11 @@ from typing import Any
 from conclave.base.errors import ConclaveError, ModelFault, ModelMistake, Position
 
 LIBRARIES = tuple({sysconfig.get_path(name) + os.sep for name in ("stdlib", "platstdlib", "purelib", "platlib")})
-"""Where Python's own modules and installed packages are."""
+"""Directories of the standard library and of installed packages."""
 
 _PACKAGE = str(Path(__file__).parent.parent) + os.sep
 SHIPPED = tuple(f"{_PACKAGE}{name}{os.sep}" for name in ("models", "specs"))
-"""Where the shipped elections and what is claimed of them are."""
+"""Directories of the shipped models and of their specifications."""
 
 _PROOFS = f"{SHIPPED[1]}proofs{os.sep}"
 _ENVIRONMENT = tuple(
@@ -31,17 +31,17 @@ _ENVIRONMENT = tuple(
 
 
 def is_tool(file: str) -> bool:
-    """Whether a file is part of the tool and not of a model; the shared environments count as models."""
+    """Return whether a file belongs to the checker rather than to a model. Environment classes count as models."""
     return file.startswith(_PACKAGE) and not file.startswith(SHIPPED) and file not in _ENVIRONMENT
 
 
 def is_environment(file: str) -> bool:
-    """Whether a file holds what all models share: what may go wrong around them, and what is claimed of them."""
+    """Return whether a file holds code that all models share: fault models or standard properties."""
     return file in _ENVIRONMENT or (file.startswith(SHIPPED[1]) and not file.startswith(_PROOFS))
 
 
 def here() -> Position | None:
-    """The place in a model's file that is being executed: the innermost frame outside of the tool."""
+    """Return the position of the innermost stack frame outside the checker."""
     frame: FrameType | None = sys._getframe(1)
     while frame is not None and is_tool(frame.f_code.co_filename):
         frame = frame.f_back
@@ -53,79 +53,78 @@ def here() -> Position | None:
 
 
 def name_here(value: object) -> str | None:
-    """The name that the model's code being executed has for an object; None if it has none."""
+    """Return the name of ``value`` in the innermost stack frame outside the checker, or None."""
     frame: FrameType | None = sys._getframe(1)
     while frame is not None and is_tool(frame.f_code.co_filename):
         frame = frame.f_back
     names = {} if frame is None else frame.f_locals
-    return next((name for name, known in names.items() if known is value), None)
+    return next((name for name, local in names.items() if local is value), None)
 
 
 def model_here() -> Any:
-    """The bound model whose method or property has called the code being executed; None if there is none."""
+    """Return the bound model whose method or property is on the call stack, or None."""
     frame: FrameType | None = sys._getframe(1)
-    while frame is not None and frame.f_code.co_flags & inspect.CO_OPTIMIZED:  # no body of a class or module
+    while frame is not None and frame.f_code.co_flags & inspect.CO_OPTIMIZED:  # Stop at a class or module body.
         code = frame.f_code
         if code.co_argcount and not is_tool(code.co_filename):
-            first = frame.f_locals.get(code.co_varnames[0])
-            if hasattr(type(first), "declared_variables"):
-                return first if "initial_values" in vars(first) else None
+            receiver = frame.f_locals.get(code.co_varnames[0])
+            if hasattr(type(receiver), "declared_variables"):
+                return receiver if "initial_values" in vars(receiver) else None
         frame = frame.f_back
     return None
 
 
 def mistake_here(problem: str, remedy: str = "") -> ModelMistake:
-    """A mistake in the declaration that is being executed."""
+    """Return a ``ModelMistake`` located at the declaration that is being executed."""
     return ModelMistake(problem, remedy, here())
 
 
 def position_of(function: Callable[..., Any]) -> Position:
-    """Where a function is defined: the line of its first decorator."""
+    """Return the position of a function's definition, which starts at its first decorator."""
     code = function.__code__
     line = linecache.getline(code.co_filename, code.co_firstlineno, function.__globals__)
     return Position(code.co_filename, code.co_firstlineno, len(line) - len(line.lstrip()) + 1)
 
 
 def place_of_class(cls: type) -> Position | None:
-    """Where a class is defined; None where the source cannot be found."""
     try:
         return Position(inspect.getfile(cls), inspect.getsourcelines(cls)[1], 1)
     except (OSError, TypeError):
         return None
 
 
-def place_in(problem: BaseException) -> Position | None:
-    """The author's line that an exception came out of: the innermost one outside of the tool.
+def place_in(error: BaseException) -> Position | None:
+    """Return the innermost position in the traceback that is in the model's own code.
 
-    What all models share counts only if no line of the author has called it, be it with a node that there is not.
+    Shared environment code is only a fallback, since its caller is usually to blame, as by passing an invalid node.
     """
-    place = shared = None
-    for frame in traceback.extract_tb(problem.__traceback__):
+    in_model = in_environment = None
+    for frame in traceback.extract_tb(error.__traceback__):
         if is_tool(frame.filename) or frame.filename.startswith(LIBRARIES):
             continue
-        here = Position(frame.filename, frame.lineno or 1, (frame.colno or 0) + 1)
+        position = Position(frame.filename, frame.lineno or 1, (frame.colno or 0) + 1)
         if is_environment(frame.filename):
-            shared = here
+            in_environment = position
         else:
-            place = here
-    return place or shared
+            in_model = position
+    return in_model or in_environment
 
 
-def mistake_of(problem: Exception, what: str, otherwise: Position | None) -> ConclaveError:
-    """What an exception amounts to that the author's code raised while ``what`` was computed.
+def mistake_of(error: Exception, subject: str, fallback: Position | None) -> ConclaveError:
+    """Convert an exception that the model's code raised while ``subject`` was computed.
 
-    An error for the user stands for itself; a mistake without a place gets one, at the latest ``otherwise``.
+    Errors meant for the user are kept. A mistake without a position gets one from the traceback, or else ``fallback``.
     """
-    if isinstance(problem, ModelMistake):
-        if problem.position is not None:
-            return problem
-        return ModelMistake(problem.problem, problem.remedy, otherwise)
-    if isinstance(problem, ModelFault):
-        return ModelMistake(f"{what}: {problem.problem}", "", place_in(problem) or otherwise)
-    if isinstance(problem, ConclaveError):
-        return problem
+    if isinstance(error, ModelMistake):
+        if error.position is not None:
+            return error
+        return ModelMistake(error.problem, error.remedy, fallback)
+    if isinstance(error, ModelFault):
+        return ModelMistake(f"{subject}: {error.problem}", "", place_in(error) or fallback)
+    if isinstance(error, ConclaveError):
+        return error
     return ModelMistake(
-        f"{what} raised {type(problem).__name__}: {problem}",
+        f"{subject} raised {type(error).__name__}: {error}",
         "this is computed once the parameters are known: see that it can be",
-        place_in(problem) or otherwise,
+        place_in(error) or fallback,
     )

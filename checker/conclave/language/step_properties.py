@@ -1,4 +1,4 @@
-"""Properties of steps: ``@step_property`` compares a state with the next one, ``@refines`` a model with another."""
+"""Step properties: ``@step_property`` relates a state to its successor, ``@refines`` gives a refinement mapping."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ F = TypeVar("F", bound=Callable[..., Any])
 
 
 def step_property(function: F) -> F:
-    """A property of every step: a method that takes the model ``after`` the step, while ``self`` is the one before."""
+    """A property of every step: a method in which ``self`` is the state before it and ``after`` the state after."""
     marked = put_mark(function, STEP_PROPERTY, True)
     if function.__code__.co_argcount != 2:
         remedy = f"write def {function.__name__}(self, after): return after.x >= self.x"
@@ -24,26 +24,26 @@ def step_property(function: F) -> F:
 
 @dataclass(frozen=True)
 class Abstraction:
-    """The model that another one refines, and those of its parameters that are given."""
+    """The abstract model of a refinement, with its explicitly given parameters."""
 
     model: type[Model]
     parameters: Mapping[str, Any]
 
 
 def refines(abstract: type[Model], /, **parameters: Any) -> Callable[[F], F]:
-    """The property that each step is a step of the model ``abstract``, or changes nothing there.
+    """The property that each step is a step of the model ``abstract``, or stutters in it.
 
-    The method maps a state: it returns a dict with a value for each variable of ``abstract``. Variables and parameters
-    that are not given are those of the same name. Fairness is not compared.
+    The method is the refinement mapping: it returns a dict of values for the variables of ``abstract``. Omitted
+    variables and parameters take the values of their namesakes. Fairness is not compared.
     """
     if not (isinstance(abstract, type) and issubclass(abstract, Model)):
         raise mistake_here("@refines takes the class of the more abstract model", "write @refines(Lock)")
     for name in parameters.keys() - abstract.declared_parameters.keys():
-        known = ", ".join(abstract.declared_parameters) or "none"
-        raise mistake_here(f"{abstract.__name__} has no parameter {name}", f"its parameters: {known}")
+        listed = ", ".join(abstract.declared_parameters) or "none"
+        raise mistake_here(f"{abstract.__name__} has no parameter {name}", f"its parameters: {listed}")
     return lambda function: put_mark(function, REFINES, Abstraction(abstract, parameters))
 
 
 def abstractions_of(model: type[Model]) -> dict[str, Abstraction]:
-    """What a model refines, by the name of the method that maps its states."""
+    """Return the models that ``model`` refines, by the name of the mapping method."""
     return {name: mark[1] for name in marked_names(model, REFINES) if (mark := mark_of(model, name))}

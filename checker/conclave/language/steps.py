@@ -1,4 +1,4 @@
-"""A step: a rule with values for its parameters. A run is named by its initial state and its steps."""
+"""A step is a rule with arguments. An initial state and a sequence of steps identify a run."""
 
 from __future__ import annotations
 
@@ -10,8 +10,6 @@ from conclave.language.types import Plain, Type
 
 @dataclass(frozen=True)
 class Argument:
-    """The value of one parameter of a step."""
-
     name: str
     type: Type
     value: Plain
@@ -21,7 +19,7 @@ class Argument:
 
     @property
     def is_told(self) -> bool:
-        """Whether reports show it: which way an actor goes is told by what it chooses."""
+        """Whether reports show the argument. An actor's path number is hidden, since its choices are shown instead."""
         return not isinstance(self.type, NumberedType) or self.type.is_told
 
 
@@ -36,7 +34,7 @@ class Step:
         return f"{self.rule}({', '.join(str(argument) for argument in self.arguments)})"
 
     def value(self, name: str) -> Plain:
-        """The value of the parameter ``name``; raises ``KeyError`` where the step has none such."""
+        """Return the value of the parameter ``name``; raise ``KeyError`` if there is none."""
         for argument in self.arguments:
             if argument.name == name:
                 return argument.value

@@ -1,7 +1,7 @@
-"""Live tables: Python functions of a number that compiled steps can ask. Each row is computed once, when first needed.
+"""Live tables: Python functions of an integer that compiled steps can call. Rows are computed lazily and cached.
 
-To the engines, ``look_up`` is a pure function. Only machine code can call Python for a missing row, so solvers and
-other processes cannot take a model that has tables.
+To the engines, ``look_up`` is a pure function. Only machine code can call back into Python for a missing row, so
+solvers and other processes do not support models with tables.
 """
 
 from __future__ import annotations
@@ -14,21 +14,22 @@ from typing import Any
 from conclave.language.types import IntType, Plain
 
 BITS = 52
-"""The width of keys and of words: pages compute with JavaScript's numbers."""
+"""Width of keys and words, limited by the JavaScript numbers that pages compute with."""
 
 NOT_ASKED = -1
-"""The key where a step is disabled before it asks."""
+"""The key of a step that is disabled before its lookup."""
 
 PYTHON = threading.RLock()
-"""Held while a row is computed: the functions need not be thread-safe."""
+"""Held while a row is computed, so the functions need not be thread-safe."""
 
 
 class Table:
-    """``function(key)`` returns a row: numbers of these ``widths`` in bits.
+    """A memoized function whose result for a key is a row of numbers with the given bit ``widths``.
 
-    If it raises, whoever asks for the row fails: a step or a property is a model error there.
-    failure: what a page says then. is_total: whether the function never raises and may get any key, which
-    costs less.
+    If the function raises, the step or property that needs the row has a model error.
+
+    failure: the message that a page shows for that error.
+    is_total: whether the function accepts any key and never raises, which makes lookups cheaper.
     """
 
     def __init__(
@@ -37,49 +38,47 @@ class Table:
         self.function, self.widths, self.failure, self.is_total = function, widths, failure, is_total
         self.rows: dict[int, Sequence[int] | BaseException] = {}
         self.places: list[tuple[Column, int]] = []
-        """For each field, the word that holds it and its lowest bit there."""
-        column, at = Column(self), 1
+        """For each field, its column and its bit offset in that column."""
+        column, offset = Column(self), 1
         for width in widths:
-            if at + width > BITS:
-                column, at = Column(self), 1
-            self.places.append((column, at))
-            at += width
+            if offset + width > BITS:
+                column, offset = Column(self), 1
+            self.places.append((column, offset))
+            offset += width
 
     def row(self, key: int) -> Sequence[int] | BaseException:
-        """What the function returns for a key, or what it raises."""
+        """Return the function's result for ``key``, or the exception that it raised."""
         with PYTHON:
             if key not in self.rows:
                 try:
                     row = self.function(key)
                     assert not any(value >> width for value, width in zip(row, self.widths, strict=True)), row
                     self.rows[key] = row
-                except BaseException as problem:  # it cannot pass through machine code
-                    self.rows[key] = problem
+                except BaseException as error:  # It cannot propagate through machine code.
+                    self.rows[key] = error
             return self.rows[key]
 
 
 @dataclass(eq=False)
 class Column:
-    """One word of each row of a table. Its lowest bit is set, unless the row is a failure or is not asked for."""
+    """One word of each row of a table. Its lowest bit is set, unless the row failed or the key is ``NO_KEY``."""
 
     table: Table
     native: Any = None
-    """Where machine code looks for it."""
+    """The lookup structure that machine code uses."""
 
     def word(self, key: int) -> int:
-        """The word for a key."""
         table = self.table
         if not 0 <= key < 1 << BITS or isinstance(row := table.row(key), BaseException):
             return 0
-        return 1 + sum(value << at for value, (column, at) in zip(row, table.places, strict=True) if column is self)
+        return 1 + sum(value << bit for value, (column, bit) in zip(row, table.places, strict=True) if column is self)
 
     def known(self) -> dict[int, int]:
-        """The words of all rows that have been computed."""
         return {key: self.word(key) for key in sorted(self.table.rows)}
 
 
 def look_up(table: Table, key: int, place: int) -> int:
-    """A field of a row, in a rule or a property. ``table`` and ``place`` must be known while compiling."""
+    """Return one field of a row, in a rule or a property. Only ``key`` may be unknown at compile time."""
     row = table.row(key)
     if isinstance(row, BaseException):
         raise row.with_traceback(None)
@@ -87,15 +86,17 @@ def look_up(table: Table, key: int, place: int) -> int:
 
 
 def has_tables(model: object) -> bool:
-    """Whether a model, or a class of models, looks its steps up in live tables."""
+    """Return whether a model, or a model class, looks up its steps in live tables."""
     return bool(getattr(model if isinstance(model, type) else type(model), "__conclave_tables__", False))
 
 
 @dataclass(frozen=True)
 class NumberedType(IntType):
-    """Numbers that stand for Python objects. words: shows one.
+    """Integers that stand for interned Python objects.
 
-    changes: each attribute in which two differ, with both values. is_told: whether reports show it as an argument.
+    describe: formats one object.
+    changes: lists each attribute in which two objects differ, with both values.
+    is_shown: whether reports show the value as a step argument.
     """
 
     words: Callable[[int], str] = field(compare=False)

@@ -1,6 +1,6 @@
-"""Time: timers run down by themselves, all at once, in a step that the language adds to a model that has any.
+"""Discrete time: all running timers count down together, in a ``tick`` step that is added to models with timers.
 
-What a step is to time stands in its ``Timing`` (see ``rules``). Clocks that run fast or slow: see ``clocks``.
+``Timing`` in ``rules`` defines how other steps relate to time. Clock drift is in ``clocks``.
 """
 
 from __future__ import annotations
@@ -23,7 +23,7 @@ K = TypeVar("K")
 
 
 class Ticks(Domain[int]):
-    """The type of a timer: ticks that are left."""
+    """The type of a timer: the number of remaining ticks."""
 
     def __init__(self, most: Bound) -> None:
         self.most = most
@@ -40,10 +40,10 @@ def Timer(*, most: Bound, initial: Any = None) -> int: ...
 @overload
 def Timer(of: Of[K], /, *, most: Bound, initial: Any = None) -> Map[K, int]: ...
 def Timer(*of: Any, most: Any = None, initial: Any = None) -> Any:
-    """Declare a timer, or one for each element of ``of``: the ticks that are left, ``most`` at most; 0: run out.
+    """Declare a timer, or one for each element of ``of``. It holds up to ``most`` remaining ticks; 0 means expired.
 
-    ``self.lease[i] = 3`` starts it. It goes down by one whenever time passes. A timer for each ``Node`` runs on that
-    node's own clock, all others follow true time.
+    ``self.lease[i] = 3`` starts it, and each tick decrements it. A timer per ``Node`` runs on that node's own clock;
+    all others follow real time.
     """
     if len(of) > 1 or most is None:
         raise mistake_here(
@@ -54,7 +54,7 @@ def Timer(*of: Any, most: Any = None, initial: Any = None) -> Any:
 
 @dataclass(frozen=True)
 class RunningDown:
-    """Where a timer is: a leaf of a variable. ``clock``: the node whose clock it follows; None: true time."""
+    """The leaf of a variable that holds a timer. ``clock`` is the node whose clock it follows; None is real time."""
 
     variable: str
     leaf: int
@@ -62,65 +62,64 @@ class RunningDown:
 
 
 def timers_of(cls: type, declarations: Mapping[str, Domain[Any]], variables: Mapping[str, Type]) -> list[RunningDown]:
-    """Every timer of a model. Raises ``ModelMistake`` for one in a place where it cannot run."""
+    """Return all timers of a model; raise ``ModelMistake`` for one inside a type in which it cannot run."""
     nodes = [vars(base)["Node"] for base in cls.__mro__ if "Node" in vars(base)]
-    found = []
+    timers = []
     for name, declaration in declarations.items():
-        of = variables[name]
-        if not _has_timer(of):
+        typ = variables[name]
+        if not _has_timer(typ):
             continue
         try:
-            leaves = list(_timer_leaves(of))
-        except ValueError as problem:
-            raise ModelMistake(f"{name}: {problem}", "use a Range there", declaration.position) from None
+            leaves = list(_timer_leaves(typ))
+        except ValueError as error:
+            raise ModelMistake(f"{name}: {error}", "use a Range there", declaration.position) from None
         clocks = [None]
-        if isinstance(of, MapType) and any(is_same(getattr(declaration, "domain", None), node) for node in nodes):
-            clocks = list(of.keys)
+        if isinstance(typ, MapType) and any(is_same(getattr(declaration, "domain", None), node) for node in nodes):
+            clocks = list(typ.keys)
         width = len(leaves) // len(clocks)
-        found += [RunningDown(name, k, clocks[k // width]) for k, is_timer in enumerate(leaves) if is_timer]
-    return found
+        timers += [RunningDown(name, k, clocks[k // width]) for k, is_timer in enumerate(leaves) if is_timer]
+    return timers
 
 
-def _has_timer(of: Type) -> bool:
-    """Whether there is a timer anywhere in a type."""
-    parts = of.types if isinstance(of, RecordType) else [getattr(of, "of", None)]
-    return (isinstance(of, IntType) and of.is_timer) or any(isinstance(p, Type) and _has_timer(p) for p in parts)
+def _has_timer(typ: Type) -> bool:
+    parts = typ.types if isinstance(typ, RecordType) else [getattr(typ, "of", None)]
+    return (isinstance(typ, IntType) and typ.is_timer) or any(isinstance(p, Type) and _has_timer(p) for p in parts)
 
 
-def _timer_leaves(of: Type) -> Iterator[bool]:
-    """For each leaf of a type, whether it is a timer; raises ``ValueError`` for timers where none can run."""
-    if isinstance(of, RecordType):
-        for part in of.types:
+def _timer_leaves(typ: Type) -> Iterator[bool]:
+    """Yield for each leaf whether it is a timer; raise ``ValueError`` for a timer that cannot run."""
+    if isinstance(typ, RecordType):
+        for part in typ.types:
             yield from _timer_leaves(part)
-    elif isinstance(of, MapType):
-        yield from list(_timer_leaves(of.of)) * len(of.keys)
-    elif isinstance(of, OptionalType) and not of.is_scalar:
+    elif isinstance(typ, MapType):
+        yield from list(_timer_leaves(typ.of)) * len(typ.keys)
+    elif isinstance(typ, OptionalType) and not typ.is_scalar:
         yield False
-        yield from _timer_leaves(of.of)
-    elif isinstance(of, IntType):
-        yield of.is_timer
-    elif _has_timer(of):
+        yield from _timer_leaves(typ.of)
+    elif isinstance(typ, IntType):
+        yield typ.is_timer
+    elif _has_timer(typ):
         raise ValueError("a timer does not run inside of an Optional, a collection or a message")
     else:
-        yield from [False] * len(of.leaves)
+        yield from [False] * len(typ.leaves)
 
 
-# What the rules of the language do with timers. The compiler knows these functions by name.
+# Timer operations of the built-in rules. The compiler treats these functions as intrinsics.
 
 
 def runs(model: Model, *clock: Plain) -> bool:
-    """Whether any timer runs, or any that follows this clock."""
+    """Return whether any timer is running, optionally only on the given clock."""
     return any(_left(model, timer) > 0 for timer in model._timers if not clock or timer.clock == clock[0])
 
 
 def count_down(model: Model, *clock: Plain) -> None:
-    """Every timer that runs goes down by one, or every one that follows this clock."""
+    """Decrement every running timer, optionally only those on the given clock."""
     for timer in model._timers:
         if (not clock or timer.clock == clock[0]) and _left(model, timer) > 0:
-            of, state = model.variables[timer.variable], model._state
-            leaves = list(of.split(state[timer.variable]))
+            typ, state = model.variables[timer.variable], model._state
+            leaves = list(typ.split(state[timer.variable]))
             leaves[timer.leaf] -= 1
-            state[timer.variable] = of.join(leaves)
+            state[timer.variable] = typ.join(leaves)
 
 
 def _left(model: Model, timer: RunningDown) -> int:

@@ -1,8 +1,8 @@
-"""Concrete finite types: which values exist, in which order, and of which scalars they consist.
+"""Concrete finite types: their values, the order of these, and their decomposition into scalars.
 
-Values are plain and immutable: ``bool``, ``int``, enum members, ``None``, tuples (records in the order of
-their fields, maps in the order of their domain, FIFOs from head to tail, bags in canonical order) and
-frozensets (sets). Every type splits its values into *leaves*, the scalars that back ends work on.
+Values are *plain*, that is, immutable: ``bool``, ``int``, enum members, ``None``, frozensets (sets) and tuples (records
+in field order, maps in key order, FIFOs from head to tail, bags in canonical order). Every type splits its values into
+*leaves*, the scalars that back ends work on.
 """
 
 from __future__ import annotations
@@ -21,19 +21,19 @@ Plain = Any
 """A plain immutable value of some type."""
 
 MOST_PACKED_BITS = 62
-"""The widest value that fits in one message, bag slot or set mask, in bits."""
+"""Maximum width of a message, a bag slot or a set mask."""
 
 
 @dataclass(frozen=True)
 class ScalarLeaf:
-    """A whole number from ``low`` to ``high`` (truth values are 0 and 1)."""
+    """An integer from ``low`` to ``high`` inclusive. Booleans are 0 and 1."""
 
     low: int
     high: int
 
     @property
     def bits(self) -> int:
-        """Bits that tell all values apart; 0 for a constant."""
+        """Number of bits needed to store the leaf; 0 for a constant."""
         return (self.high - self.low).bit_length()
 
 
@@ -53,25 +53,23 @@ class Type:
 
     @property
     def size(self) -> int:
-        """How many values there are."""
+        """Number of values."""
         raise NotImplementedError
 
     @property
     def first(self) -> Plain:
-        """The value that a variable of this type starts with unless told otherwise."""
+        """The default initial value."""
         raise NotImplementedError
 
     def contains(self, value: Plain) -> bool:
-        """Whether the plain ``value`` belongs to the type."""
         raise NotImplementedError
 
     def values(self) -> Iterator[Plain]:
-        """All values, in order."""
         raise NotImplementedError
 
     @property
     def width(self) -> int:
-        """How many leaves there are; known at once, also where there are too many to list."""
+        """Number of leaves, computed without listing them."""
         return 1
 
     @property
@@ -80,19 +78,18 @@ class Type:
         raise NotImplementedError
 
     def split(self, value: Plain) -> tuple[Any, ...]:
-        """The leaf values of ``value``: an int each, or a tuple of packed elements for a queue."""
+        """Return the leaf values of ``value``: an int for each scalar, a tuple of packed elements for each queue."""
         raise NotImplementedError
 
     def join(self, leaves: Sequence[Any]) -> Plain:
-        """The value whose leaf values are ``leaves``: the inverse of ``split``."""
         raise NotImplementedError
 
     def show(self, value: Plain) -> str:
-        """The value as a reader wants to see it."""
+        """Format ``value`` for reports."""
         return str(value)
 
     def overflow(self, number: int) -> ModelFault:
-        """What is wrong with a number, or with so many elements, that the type has no room for."""
+        """Return the error for a number, or a count of elements, that does not fit into the type."""
         return ModelFault(f"{number} is outside {self}")
 
     def __iter__(self) -> Iterator[Plain]:
@@ -109,50 +106,49 @@ class Type:
 
     @cached_property
     def scalar_leaves(self) -> tuple[ScalarLeaf, ...]:
-        """The numbers of the packed form: the leaves, and for a queue its length and all its places."""
-        found = []
+        """The fields of the packed form: the leaves, with each queue flattened to its length and its slots."""
+        scalars = []
         for leaf in self.leaves:
             if isinstance(leaf, ScalarLeaf):
-                found.append(leaf)
+                scalars.append(leaf)
             else:
-                found += [ScalarLeaf(0, leaf.capacity), *[ScalarLeaf(0, (1 << leaf.bits) - 1)] * leaf.capacity]
-        return tuple(found)
+                scalars += [ScalarLeaf(0, leaf.capacity), *[ScalarLeaf(0, (1 << leaf.bits) - 1)] * leaf.capacity]
+        return tuple(scalars)
 
     @cached_property
     def holds_queue(self) -> bool:
-        """Whether some leaf is a queue."""
         return any(isinstance(leaf, FifoLeaf) for leaf in self.leaves)
 
-    def gathered(self, numbers: Sequence[Any], queue: Callable[[FifoLeaf, Any, list[Any]], Any]) -> Sequence[Any]:
-        """The leaves for the numbers of the packed form. queue: makes one of its length and its places."""
+    def gathered(self, numbers: Sequence[Any], build: Callable[[FifoLeaf, Any, list[Any]], Any]) -> Sequence[Any]:
+        """Regroup the fields of the packed form into leaves. ``build`` makes a queue from its length and slots."""
         if not self.holds_queue:
             return numbers
         rest = iter(numbers)
         return [
-            queue(leaf, next(rest), list(islice(rest, leaf.capacity))) if isinstance(leaf, FifoLeaf) else next(rest)
+            build(leaf, next(rest), list(islice(rest, leaf.capacity))) if isinstance(leaf, FifoLeaf) else next(rest)
             for leaf in self.leaves
         ]
 
-    def spread_out(self, leaves: Sequence[Any], numbers: Callable[[FifoLeaf, Any], Sequence[Any]]) -> Sequence[Any]:
-        """The inverse of ``gathered``. numbers: the length of a queue and its places, of which empty ones hold 0."""
+    def spread_out(self, leaves: Sequence[Any], expand: Callable[[FifoLeaf, Any], Sequence[Any]]) -> Sequence[Any]:
+        """The inverse of ``unflatten``. ``expand`` returns a queue's length and slots, with 0 in empty slots."""
         if not self.holds_queue:
             return leaves
         pairs = zip(self.leaves, leaves, strict=True)
-        return [part for leaf, one in pairs for part in (numbers(leaf, one) if isinstance(leaf, FifoLeaf) else [one])]
+        return [part for leaf, x in pairs for part in (expand(leaf, x) if isinstance(leaf, FifoLeaf) else [x])]
 
     @cached_property
     def bits(self) -> int:
-        """Bits of the packed form; raises ``ValueError`` where a value does not fit in one packed word."""
+        """Width of the packed form. Raises ``ValueError`` if it exceeds one packed word."""
         bits = sum(leaf.bits for leaf in self.scalar_leaves)
         if bits > MOST_PACKED_BITS:
             raise ValueError(f"{self} takes {bits} bits a value; at most {MOST_PACKED_BITS} fit here")
         return bits
 
     def pack(self, value: Plain) -> int:
-        """One number from 0 to 2^bits - 1 for the value: leaves from the lowest bits up."""
+        """Encode ``value`` as an unsigned integer of ``bits`` bits, with the first leaf in the lowest bits."""
         packed = shift = 0
         numbers = self.spread_out(
-            self.split(value), lambda leaf, held: [len(held), *held, *[0] * (leaf.capacity - len(held))]
+            self.split(value), lambda leaf, queue: [len(queue), *queue, *[0] * (leaf.capacity - len(queue))]
         )
         for leaf, number in zip(self.scalar_leaves, numbers, strict=True):
             packed |= (number - leaf.low) << shift
@@ -160,29 +156,28 @@ class Type:
         return packed
 
     def unpack(self, packed: int) -> Plain:
-        """The value whose packed form is ``packed``."""
         leaves = []
         for leaf in self.scalar_leaves:
             leaves.append((packed & ((1 << leaf.bits) - 1)) + leaf.low)
             packed >>= leaf.bits
-        return self.join(self.gathered(leaves, lambda _, length, places: places[:length]))
+        return self.join(self.gathered(leaves, lambda _, length, slots: slots[:length]))
 
     @property
     def is_scalar(self) -> bool:
-        """Whether a value is one leaf that numbers the values in order (sets are not)."""
+        """Whether a value is a single leaf that enumerates the values in order. Sets are not scalar."""
         return False
 
     @property
     def is_numbered(self) -> bool:
-        """Whether values have a place in the order of their type: scalars, and records of them."""
+        """Whether ``index`` and ``at`` are defined, as they are for scalars and records of scalars."""
         return self.is_scalar
 
     def index(self, value: Plain) -> int:
-        """The place of a value in the order of its type, from 0, if they are numbered."""
+        """Return the zero-based rank of ``value`` in the order of the type."""
         raise NotImplementedError
 
     def at(self, index: int) -> Plain:
-        """The value at a place in the order of its type, if they are numbered."""
+        """The inverse of ``index``."""
         raise NotImplementedError
 
 
@@ -218,8 +213,6 @@ class ScalarType(Type):
 
 @dataclass(frozen=True)
 class BoolType(ScalarType):
-    """False and True."""
-
     size = 2
 
     def contains(self, value: Plain) -> bool:
@@ -237,14 +230,14 @@ class BoolType(ScalarType):
 
 @dataclass(frozen=True)
 class IntType(ScalarType):
-    """The whole numbers from ``least`` to ``most``, both included."""
+    """The integers from ``least`` to ``most`` inclusive."""
 
     least: int
     most: int
     is_timer: bool = field(default=False, compare=False, kw_only=True)
-    """Whether a variable of this type goes down by itself; values are numbers like others."""
+    """Whether variables of this type count down as time passes."""
     is_open: bool = field(default=False, repr=False, kw_only=True)
-    """Whether it stands for ``int``, with the range that has been needed so far."""
+    """Whether this is ``int``, restricted to the range that has been needed so far."""
 
     @property
     def first(self) -> Plain:
@@ -279,10 +272,9 @@ class IntType(ScalarType):
 
 @dataclass(frozen=True)
 class CounterType(ScalarType):
-    """Whole numbers without end, of which only differences matter.
+    """An unbounded counter, stored as its distance from the smallest one, which is at most ``spread``.
 
-    Kept is how far each is ahead of the lowest that there is, at most ``spread``. kind: tells those of one model apart
-    that have the same name.
+    ``kind`` distinguishes counter types of one model that have the same name.
     """
 
     name: str
@@ -290,11 +282,9 @@ class CounterType(ScalarType):
     kind: int = 0
 
     def is_like(self, other: object) -> bool:
-        """Whether numbers of both types can be compared."""
         return isinstance(other, CounterType) and (self.name, self.kind) == (other.name, other.kind)
 
     def up_to(self, spread: int) -> CounterType:
-        """The same numbers, which may be so far ahead."""
         return CounterType(self.name, spread, self.kind)
 
     @property
@@ -316,13 +306,13 @@ class CounterType(ScalarType):
 
 @dataclass(frozen=True)
 class EnumType(ScalarType):
-    """The members of an enum class, in the order of their definition."""
+    """The members of an enum class, in definition order."""
 
     of: type[Enum]
 
     @cached_property
     def members(self) -> tuple[Enum, ...]:
-        """All members, aliases left out."""
+        """All members except aliases."""
         return tuple(self.of)
 
     @property
@@ -347,7 +337,7 @@ class EnumType(ScalarType):
 
 @dataclass(frozen=True)
 class OptionalType(Type):
-    """None, or a value of another type. Over a scalar it is a scalar itself; None comes first."""
+    """None, or a value of another type. None comes first. An optional scalar is itself a scalar."""
 
     of: Type
 
@@ -409,44 +399,42 @@ class OptionalType(Type):
 
 @dataclass(frozen=True)
 class RecordType(Type):
-    """Named fields, each of a type of its own."""
+    """A product type with named fields."""
 
     fields: tuple[tuple[str, Type], ...]
 
     @cached_property
     def names(self) -> tuple[str, ...]:
-        """The names of the fields, in order."""
         return tuple(name for name, _ in self.fields)
 
     @cached_property
     def types(self) -> tuple[Type, ...]:
-        """The types of the fields, in order."""
-        return tuple(of for _, of in self.fields)
+        return tuple(typ for _, typ in self.fields)
 
     @cached_property
     def starts(self) -> tuple[int, ...]:
-        """Where the leaves of each field start, and one past the last leaf."""
+        """Index of each field's first leaf, followed by the total number of leaves."""
         starts = [0]
-        for of in self.types:
-            starts.append(starts[-1] + len(of.leaves))
+        for typ in self.types:
+            starts.append(starts[-1] + len(typ.leaves))
         return tuple(starts)
 
     @cached_property
     def size(self) -> int:
         total = 1
-        for of in self.types:
-            total *= of.size
+        for typ in self.types:
+            total *= typ.size
         return total
 
     @property
     def first(self) -> Plain:
-        return tuple(of.first for of in self.types)
+        return tuple(typ.first for typ in self.types)
 
     def contains(self, value: Plain) -> bool:
         return (
             isinstance(value, tuple)
             and len(value) == len(self.types)
-            and all(of.contains(part) for of, part in zip(self.types, value, strict=True))
+            and all(typ.contains(part) for typ, part in zip(self.types, value, strict=True))
         )
 
     def values(self) -> Iterator[Plain]:
@@ -454,58 +442,57 @@ class RecordType(Type):
 
     @property
     def width(self) -> int:
-        return sum(of.width for of in self.types)
+        return sum(typ.width for typ in self.types)
 
     @cached_property
     def leaves(self) -> tuple[Leaf, ...]:
-        return tuple(leaf for of in self.types for leaf in of.leaves)
+        return tuple(leaf for typ in self.types for leaf in typ.leaves)
 
     def split(self, value: Plain) -> tuple[Any, ...]:
-        return tuple(leaf for of, part in zip(self.types, value, strict=True) for leaf in of.split(part))
+        return tuple(leaf for typ, part in zip(self.types, value, strict=True) for leaf in typ.split(part))
 
     def join(self, leaves: Sequence[Any]) -> Plain:
-        return tuple(of.join(leaves[self.starts[k] : self.starts[k + 1]]) for k, of in enumerate(self.types))
+        return tuple(typ.join(leaves[self.starts[k] : self.starts[k + 1]]) for k, typ in enumerate(self.types))
 
     @property
     def is_numbered(self) -> bool:
-        return all(of.is_numbered for of in self.types)
+        return all(typ.is_numbered for typ in self.types)
 
     def index(self, value: Plain) -> int:
-        place = 0
-        for of, part in zip(self.types, value, strict=True):
-            place = place * of.size + of.index(part)
-        return place
+        rank = 0
+        for typ, part in zip(self.types, value, strict=True):
+            rank = rank * typ.size + typ.index(part)
+        return rank
 
     def at(self, index: int) -> Plain:
         parts = []
-        for of in reversed(self.types):
-            index, place = divmod(index, of.size)
-            parts.append(of.at(place))
+        for typ in reversed(self.types):
+            index, digit = divmod(index, typ.size)
+            parts.append(typ.at(digit))
         return tuple(reversed(parts))
 
     def show(self, value: Plain) -> str:
         parts = zip(self.fields, value, strict=True)
-        return "(" + ", ".join(f"{name}={of.show(part)}" for (name, of), part in parts) + ")"
+        return "(" + ", ".join(f"{name}={typ.show(part)}" for (name, typ), part in parts) + ")"
 
     def __str__(self) -> str:
-        return "Record(" + ", ".join(f"{name}={of}" for name, of in self.fields) + ")"
+        return "Record(" + ", ".join(f"{name}={typ}" for name, typ in self.fields) + ")"
 
 
 @dataclass(frozen=True)
 class MapType(Type):
-    """A value for every element of a scalar domain."""
+    """A total function from a scalar domain to values."""
 
     domain: Type
     of: Type
 
     @cached_property
     def keys(self) -> tuple[Plain, ...]:
-        """The elements of the domain, in order."""
         return tuple(self.domain.values())
 
     @cached_property
     def places(self) -> dict[int, int]:
-        """Where the keys that are numbers stand among ``keys``."""
+        """The index in ``keys`` of each integer key."""
         return {key: k for k, key in enumerate(self.keys) if type(key) is int}
 
     @cached_property
@@ -549,7 +536,7 @@ class MapType(Type):
 
 @dataclass(frozen=True)
 class SetType(Type):
-    """A set of elements of a type whose values are numbered; one leaf, a bit for each element."""
+    """A set of values of a numbered type, stored as a bit mask in one leaf."""
 
     of: Type
 
@@ -587,16 +574,16 @@ class SetType(Type):
 
 @dataclass(frozen=True)
 class BagType(Type):
-    """At most ``most`` elements, repetitions counted, order not.
+    """A multiset of at most ``most`` elements.
 
-    The canonical order is by descending packed form, so that equal bags are equal tuples. A leaf for each
-    slot: 0 for an empty one, otherwise 1 + the packed element.
+    Elements are sorted by descending packed form, so that equal bags are equal tuples. Each slot is a leaf: 0 if it is
+    empty, otherwise 1 + the packed element.
     """
 
     of: Type
     most: int
     bound: Size | None = field(default=None, compare=False, repr=False)
-    """Which size of the model ``most`` is."""
+    """The size of the model that ``most`` stands for."""
 
     def overflow(self, number: int) -> ModelFault:
         return _full(f"a bag of at most {self.most} elements is full", self.bound, number)
@@ -614,7 +601,7 @@ class BagType(Type):
         return ()
 
     def canonical(self, elements: Sequence[Plain]) -> Plain:
-        """The bag of these elements in canonical order."""
+        """Return the bag of ``elements`` in canonical order."""
         return tuple(sorted(elements, key=self.of.pack, reverse=True))
 
     def contains(self, value: Plain) -> bool:
@@ -628,13 +615,13 @@ class BagType(Type):
     def values(self) -> Iterator[Plain]:
         elements = sorted(self.of.values(), key=self.of.pack, reverse=True)
 
-        def longer(bag: tuple[Plain, ...], start: int) -> Iterator[Plain]:
+        def extensions(bag: tuple[Plain, ...], start: int) -> Iterator[Plain]:
             yield bag
             if len(bag) < self.most:
                 for k in range(start, len(elements)):
-                    yield from longer((*bag, elements[k]), k)
+                    yield from extensions((*bag, elements[k]), k)
 
-        return longer((), 0)
+        return extensions((), 0)
 
     @property
     def width(self) -> int:
@@ -665,7 +652,7 @@ class FifoType(Type):
     of: Type
     capacity: int
     bound: Size | None = field(default=None, compare=False, repr=False)
-    """Which size of the model ``capacity`` is."""
+    """The size of the model that ``capacity`` stands for."""
 
     def overflow(self, number: int) -> ModelFault:
         return _full(f"a queue of capacity {self.capacity} is full", self.bound, number)
@@ -711,9 +698,9 @@ def _full(problem: str, size: Size | None, needed: int) -> ModelFault:
 
 
 def _combinations(parts: tuple[Type, ...]) -> Iterator[tuple[Plain, ...]]:
-    """A value of each type, in every way, made as they are asked for; the last one changes fastest."""
-    if all(of.size < 1000 for of in parts):
-        yield from product(*(of.values() for of in parts))
+    """Yield the Cartesian product of the types lazily, with the last one changing fastest."""
+    if all(part.size < 1000 for part in parts):
+        yield from product(*(part.values() for part in parts))
         return
     for value in parts[0].values():
         for rest in _combinations(parts[1:]):

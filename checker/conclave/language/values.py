@@ -1,8 +1,8 @@
-"""Values at run time: plain immutable values, seen through views that look like ordinary Python.
+"""Views: wrappers that let rules use immutable plain values like ordinary Python collections and records.
 
-A view of a variable writes through: ``self.seen[i].add(j)`` puts ``j`` into what ``seen[i]`` holds at that moment. It
-goes on showing the value that it was made for, so a local name that is only read keeps what it was bound to, as in the
-compiled model. A *live* view shows what is in its slot now: see ``live``.
+A view of a variable writes through: ``self.seen[i].add(j)`` adds ``j`` to the current value of ``seen[i]``. Reads
+return the value that the view was created with, so a local name keeps the value that it was bound to, as in the
+compiled model. A *live* view instead reads the current contents of its slot; see ``make_live``.
 """
 
 from __future__ import annotations
@@ -29,11 +29,11 @@ def _stops_when_covered(method: str) -> bool:
 
 
 STOP_WHEN_COVERED = tuple(filter(_stops_when_covered, ("intersection", "intersection_update", "issubset")))
-"""The methods of sets that stop consuming an iterator once it has yielded all their elements, in this Python."""
+"""The set methods that, in this Python version, stop consuming an iterator once it has covered the set."""
 
 
 class Slot:
-    """Where a value came from, so that changes go back there. This one is a variable of a state."""
+    """A storage location that a view writes back to. This base class refers to a state variable."""
 
     __slots__ = ("name", "variables")
 
@@ -42,21 +42,19 @@ class Slot:
         self.name = name
 
     def read(self) -> Plain:
-        """What is there now."""
         return self.variables[self.name]
 
     def write(self, plain: Plain) -> None:
-        """Put another value there."""
         self.variables[self.name] = plain
 
 
 class PartSlot(Slot):
-    """A part of a map or record that has a slot itself."""
+    """The location of element ``k`` of a map or record."""
 
     __slots__ = ("k", "whole")
 
-    def __init__(self, whole: Slot, k: int) -> None:
-        self.whole = whole
+    def __init__(self, parent: Slot, k: int) -> None:
+        self.whole = parent
         self.k = k
 
     def read(self) -> Plain:
@@ -67,115 +65,113 @@ class PartSlot(Slot):
         self.whole.write((*parts[: self.k], plain, *parts[self.k + 1 :]))
 
 
-def lift(of: Type, plain: Plain, slot: Slot | None = None) -> Any:
-    """The Python object that a model works with for a plain value; a ``slot`` makes it writable."""
-    view = _VIEWS.get(type(of))
+def lift(typ: Type, plain: Plain, slot: Slot | None = None) -> Any:
+    """Wrap a plain value in the object that rules work with. A ``slot`` makes it writable."""
+    view = _VIEWS.get(type(typ))
     if view is not None:
-        return view(of, plain, slot)
-    if plain is not None and isinstance(of, types.OptionalType):
-        return lift(of.of, plain, slot)
+        return view(typ, plain, slot)
+    if plain is not None and isinstance(typ, types.OptionalType):
+        return lift(typ.of, plain, slot)
     return plain
 
 
-def own(of: Type, plain: Plain) -> Any:
-    """A value that a rule has made: it may change, and is no part of the state."""
-    return live(lift(of, plain, Slot({"": plain}, "")))
+def own(typ: Type, plain: Plain) -> Any:
+    """Return a mutable view of a value that is not part of the state."""
+    return live(lift(typ, plain, Slot({"": plain}, "")))
 
 
 def live(value: Any) -> Any:
-    """The same object, which shows what is in its slot at any time if it is a view with one."""
+    """Make a view with a slot track that slot's contents, and return it. Other values are returned unchanged."""
     if isinstance(value, View) and value._slot is not None:
         object.__setattr__(value, "_held", _LIVE)
     return value
 
 
-def lower(of: Type, value: Any, is_compared: bool = False) -> Plain:
-    """The plain value of type ``of`` that ``value`` stands for; raises ``ModelFault`` where there is none.
+def lower(typ: Type, value: Any, is_compared: bool = False) -> Plain:
+    """Convert a view or Python object to a plain value of ``typ``; raise ``ModelFault`` if it is not one.
 
-    An endless number beyond the spread is kept as it is: the step that makes one is beyond the horizon, unless it is
-    only compared.
+    A counter above the spread is kept, and puts the step beyond the horizon unless ``is_compared``.
     """
-    if isinstance(value, View) and value._type == of:
+    if isinstance(value, View) and value._type == typ:
         return value._plain
-    if isinstance(of, types.OptionalType):
-        return None if value is None else lower(of.of, value, is_compared)
+    if isinstance(typ, types.OptionalType):
+        return None if value is None else lower(typ.of, value, is_compared)
     if isinstance(value, View):
         value = value._loose()
-    if isinstance(of, types.ScalarType):
-        value = value if type(value) is int else _exact(of, value)
-        if isinstance(of, types.CounterType) and isinstance(value, int) and value > of.spread:
+    if isinstance(typ, types.ScalarType):
+        value = value if type(value) is int else _exact(typ, value)
+        if isinstance(typ, types.CounterType) and isinstance(value, int) and value > typ.spread:
             if not is_compared:
                 go_beyond()
             return value
-        if not of.contains(value):
-            raise of.overflow(value) if type(value) is int else ModelFault(f"{show(value)} is outside {of}")
+        if not typ.contains(value):
+            raise typ.overflow(value) if type(value) is int else ModelFault(f"{show(value)} is outside {typ}")
         return value
-    if isinstance(of, UnionType):
-        for k, variant in enumerate(of.variants):
+    if isinstance(typ, UnionType):
+        for k, variant in enumerate(typ.variants):
             if value.__class__ is variant.cls:
-                return of.of_variant(k, lower(variant, value, is_compared))
-    elif isinstance(of, ClassType):
-        if issubclass(of.cls, tuple) and isinstance(value, tuple | list) and len(value) == len(of.names):
+                return typ.of_variant(k, lower(variant, value, is_compared))
+    elif isinstance(typ, ClassType):
+        if issubclass(typ.cls, tuple) and isinstance(value, tuple | list) and len(value) == len(typ.names):
             parts = tuple.__iter__(value) if isinstance(value, tuple) else value
-            return _record(of, dict(zip(of.names, parts, strict=True)), is_compared)
-        if value.__class__ is of.cls and of.cls is not tuple:
-            return _record(of, {name: getattr(value, name) for name in of.names}, is_compared)
-    elif isinstance(of, types.RecordType) and isinstance(value, RecordLiteral):
-        return _record(of, vars(value)["fields"], is_compared)
-    if isinstance(of, types.SetType) and (isinstance(value, set | frozenset) or value in ((), [])):
-        return frozenset(lower(of.of, element, is_compared) for element in value)
-    if isinstance(of, types.BagType) and isinstance(value, list | tuple):
-        if len(value) > of.most:
-            raise of.overflow(len(value))
-        return of.canonical([lower(of.of, element, is_compared) for element in value])
-    if isinstance(of, types.FifoType) and isinstance(value, list | tuple):
-        if len(value) > of.capacity:
-            raise of.overflow(len(value))
-        return tuple(lower(of.of, element, is_compared) for element in value)
-    if isinstance(of, types.MapType):
-        if isinstance(value, Mapping) and set(value) == set(of.keys):
-            value = [value[key] for key in of.keys]
-        if isinstance(value, list | tuple) and len(value) == len(of.keys):
-            return tuple(lower(of.of, element, is_compared) for element in value)
-    raise ModelFault(f"{show(value)} is no value of {of}")
+            return _record(typ, dict(zip(typ.names, parts, strict=True)), is_compared)
+        if value.__class__ is typ.cls and typ.cls is not tuple:
+            return _record(typ, {name: getattr(value, name) for name in typ.names}, is_compared)
+    elif isinstance(typ, types.RecordType) and isinstance(value, RecordLiteral):
+        return _record(typ, vars(value)["fields"], is_compared)
+    if isinstance(typ, types.SetType) and (isinstance(value, set | frozenset) or value in ((), [])):
+        return frozenset(lower(typ.of, element, is_compared) for element in value)
+    if isinstance(typ, types.BagType) and isinstance(value, list | tuple):
+        if len(value) > typ.most:
+            raise typ.overflow(len(value))
+        return typ.canonical([lower(typ.of, element, is_compared) for element in value])
+    if isinstance(typ, types.FifoType) and isinstance(value, list | tuple):
+        if len(value) > typ.capacity:
+            raise typ.overflow(len(value))
+        return tuple(lower(typ.of, element, is_compared) for element in value)
+    if isinstance(typ, types.MapType):
+        if isinstance(value, Mapping) and set(value) == set(typ.keys):
+            value = [value[key] for key in typ.keys]
+        if isinstance(value, list | tuple) and len(value) == len(typ.keys):
+            return tuple(lower(typ.of, element, is_compared) for element in value)
+    raise ModelFault(f"{show(value)} is no value of {typ}")
 
 
-def _exact(of: Type, value: Any) -> Any:
-    """The state holds plain numbers and strings, without the special methods of a subclass."""
-    if isinstance(of, types.IntType) and isinstance(value, int) and not isinstance(value, bool):
+def _exact(typ: Type, value: Any) -> Any:
+    """Convert an instance of a subclass of ``int`` or ``str``, so that its special methods stay out of the state."""
+    if isinstance(typ, types.IntType) and isinstance(value, int) and not isinstance(value, bool):
         return int.__int__(value)
-    return str.__str__(value) if isinstance(of, LiteralType) and isinstance(value, str) else value
+    return str.__str__(value) if isinstance(typ, LiteralType) and isinstance(value, str) else value
 
 
-def stored(of: Type, value: Any) -> Plain:
-    """What a part of the state holds once it is ``value``.
+def stored(typ: Type, value: Any) -> Plain:
+    """Like ``to_plain``, for a value that is assigned to the state.
 
-    A number outside of its range stays for the rest of the step: where a condition disables that, nothing is wrong.
+    A number out of range is kept for the rest of the step, since a later guard may disable the step.
     """
-    value = value if type(value) is int else _exact(of, value)
-    if isinstance(of, types.IntType) and type(value) is int and not of.contains(value):
-        leave_range(of.overflow(value))
+    value = value if type(value) is int else _exact(typ, value)
+    if isinstance(typ, types.IntType) and type(value) is int and not typ.contains(value):
+        leave_range(typ.overflow(value))
         return value
-    return lower(of, value)
+    return lower(typ, value)
 
 
 def show(value: Any) -> str:
-    """A value in the words of a message."""
     if isinstance(value, View):
         return str(value._type.show(value._plain))
     name = getattr(value, "name", None)
     return str(name) if isinstance(name, str) else repr(value)
 
 
-def _record(of: types.RecordType, fields: Mapping[str, Any], is_compared: bool = False) -> Plain:
+def _record(typ: types.RecordType, fields: Mapping[str, Any], is_compared: bool = False) -> Plain:
     for name in fields:
-        if name not in of.names:
-            raise ModelFault(f"a record has no field {name}; its fields are {', '.join(of.names)}")
-    return tuple(lower(part, fields[name], is_compared) if name in fields else part.first for name, part in of.fields)
+        if name not in typ.names:
+            raise ModelFault(f"a record has no field {name}; its fields are {', '.join(typ.names)}")
+    return tuple(lower(part, fields[name], is_compared) if name in fields else part.first for name, part in typ.fields)
 
 
 class View:
-    """A compound value of a known type. Its own names begin with an underscore: others are those of fields."""
+    """A compound value of a known type. Its attributes begin with an underscore to avoid clashes with fields."""
 
     __slots__ = ("_held", "_slot", "_type")
     _held: Plain
@@ -189,35 +185,33 @@ class View:
 
     @property
     def _plain(self) -> Plain:
-        held = self._held
-        return self._target().read() if held is _LIVE else held
+        current = self._held
+        return self._target().read() if current is _LIVE else current
 
     def _loose(self) -> Any:
-        """The value as something that ``lower`` fits into another type."""
+        """Return the value in an untyped form, which ``to_plain`` can convert to another type."""
         return self._plain
 
     def _target(self) -> Slot:
-        """Where changes go; raises ``ModelFault`` for a value that is not part of the state."""
+        """Return the slot to write to; raise ``ModelFault`` if the view is read-only."""
         if self._slot is None:
             raise ModelFault("this value is not part of the state: assign to an attribute of self")
         return self._slot
 
-    def _part(self, k: int, of: Type) -> Any:
-        """The part number ``k``, of type ``of``."""
+    def _part(self, k: int, typ: Type) -> Any:
         plain = (self._held if self._held is not _LIVE else self._plain)[k]
-        if isinstance(of, types.ScalarType):
+        if isinstance(typ, types.ScalarType):
             return plain
-        return lift(of, plain, None if self._slot is None else PartSlot(self._slot, k))
+        return lift(typ, plain, None if self._slot is None else PartSlot(self._slot, k))
 
-    def _put(self, k: int, of: Type, value: Any) -> None:
-        """Change the part number ``k``."""
-        plain = stored(of, value)
+    def _put(self, k: int, typ: Type, value: Any) -> None:
+        plain = stored(typ, value)
         PartSlot(self._target(), k).write(plain)
 
     def __copy__(self) -> Any:
         return own(self._type, self._plain)
 
-    def __deepcopy__(self, known: dict[int, Any]) -> Any:
+    def __deepcopy__(self, memo: dict[int, Any]) -> Any:
         return self.__copy__()
 
     def __eq__(self, other: object) -> bool:
@@ -234,8 +228,6 @@ class View:
 
 
 class CollectionView(View):
-    """A map, set, bag or queue."""
-
     __slots__ = ()
 
     def __init__(self, of: Type, plain: Plain, slot: Slot | None) -> None:
@@ -243,20 +235,17 @@ class CollectionView(View):
 
     @property
     def plain(self) -> Plain:
-        """The value that it shows."""
         return self._held if self._held is not _LIVE else self._plain
 
     @property
     def type(self) -> Any:
-        """The type of that value."""
         return self._type
 
     def place(self) -> Slot:
-        """Where changes go; raises ``ModelFault`` for a value that is not part of the state."""
         return self._target()
 
     def copy(self) -> Any:
-        """A collection with the same elements that is no part of the state."""
+        """Return a copy that is detached from the state."""
         return self.__copy__()
 
     def __len__(self) -> int:
@@ -264,7 +253,7 @@ class CollectionView(View):
 
 
 class RecordLiteral:
-    """A record made outside of a model: its type is settled by the place where it is put."""
+    """An untyped record created outside a model. It gets its type when it is assigned."""
 
     def __init__(self, fields: dict[str, Any]) -> None:
         self.__dict__["fields"] = fields
@@ -285,7 +274,7 @@ class RecordLiteral:
 
 
 class RecordView(View):
-    """A record: fields are attributes."""
+    """A record whose fields are attributes."""
 
     __slots__ = ()
 
@@ -304,7 +293,6 @@ class RecordView(View):
         return self._part(k, self._type.types[k])
 
     def _other(self, name: str) -> Any:
-        """An attribute that is no field."""
         if name in ("plain", "type"):
             return getattr(self, f"_{name}")
         return self.__copy__ if name == "copy" else self._place(name)
@@ -315,7 +303,7 @@ class RecordView(View):
 
 
 class InstanceView(RecordView):
-    """A record that passes for an instance of a dataclass whose fields may change."""
+    """A record that behaves as an instance of a mutable dataclass."""
 
     __slots__ = ()
 
@@ -327,33 +315,32 @@ class InstanceView(RecordView):
         return _made(self._type, self._plain)
 
     def _other(self, name: str) -> Any:
-        found = next((vars(base)[name] for base in self._type.cls.__mro__ if name in vars(base)), _LIVE)
-        if found is _LIVE:
+        attribute = next((vars(base)[name] for base in self._type.cls.__mro__ if name in vars(base)), _LIVE)
+        if attribute is _LIVE:
             return super()._other(name)
-        return found.__get__(self, self._type.cls) if hasattr(found, "__get__") else found
+        return attribute.__get__(self, self._type.cls) if hasattr(attribute, "__get__") else attribute
 
 
-def _made(of: ClassType, plain: Plain) -> Any:
-    """An instance of the class of a record."""
-    parts = (lift(part, one) for part, one in zip(of.types, plain, strict=True))
-    if issubclass(of.cls, tuple):
-        return tuple.__new__(of.cls, parts)  # its own __new__ ran when the value was made
-    return of.cls(**dict(zip(of.names, parts, strict=True)))
+def _made(typ: ClassType, plain: Plain) -> Any:
+    parts = (lift(part, value) for part, value in zip(typ.types, plain, strict=True))
+    if issubclass(typ.cls, tuple):
+        return tuple.__new__(typ.cls, parts)  # Its own __new__ already ran when the value was created.
+    return typ.cls(**dict(zip(typ.names, parts, strict=True)))
 
 
-def _instance(of: ClassType, plain: Plain, slot: Slot | None) -> Any:
-    return _made(of, plain) if of.is_frozen else InstanceView(of, plain, slot)
+def _instance(typ: ClassType, plain: Plain, slot: Slot | None) -> Any:
+    return _made(typ, plain) if typ.is_frozen else InstanceView(typ, plain, slot)
 
 
-def _variant(of: UnionType, plain: Plain, slot: Slot | None) -> Any:
-    return _made(*of.variant(plain))
+def _variant(typ: UnionType, plain: Plain, slot: Slot | None) -> Any:
+    return _made(*typ.variant(plain))
 
 
 class TypeView:
-    """A compound type as a model sees it: a loop visits all its values."""
+    """A compound type as rules see it: an iterable of all its values."""
 
-    def __init__(self, of: Type) -> None:
-        self.of = of
+    def __init__(self, element_type: Type) -> None:
+        self.of = element_type
 
     def __iter__(self) -> Iterator[Any]:
         return (lift(self.of, plain) for plain in self.of.values())
@@ -369,7 +356,7 @@ class TypeView:
 
 
 class RecordMaker(TypeView):
-    """A record type as a model sees it: called, it makes a value; omitted fields take their first value."""
+    """A record type as rules see it. Calling it creates a value; omitted fields take their first value."""
 
     of: types.RecordType
 
@@ -378,7 +365,7 @@ class RecordMaker(TypeView):
 
 
 class MapView(CollectionView):
-    """A map: a dict that has the elements of its domain as keys."""
+    """A map, which behaves as a dict whose keys are the elements of its domain."""
 
     __slots__ = ()
 
@@ -390,11 +377,11 @@ class MapView(CollectionView):
         return int(domain.index(key))
 
     def __getitem__(self, key: Any) -> Any:
-        of = self._type
-        k = of.places.get(key) if type(key) is int else None
-        if k is not None and self._held is not _LIVE and isinstance(of.of, types.ScalarType):  # as most are
+        map_type = self._type
+        k = map_type.places.get(key) if type(key) is int else None
+        if k is not None and self._held is not _LIVE and isinstance(map_type.of, types.ScalarType):  # fast path
             return self._held[k]
-        return self._part(self._place(key) if k is None else k, of.of)
+        return self._part(self._place(key) if k is None else k, map_type.of)
 
     def __setitem__(self, key: Any, value: Any) -> None:
         self._put(self._place(key), self._type.of, value)
@@ -409,38 +396,33 @@ class MapView(CollectionView):
         return key in self._type.keys
 
     def keys(self) -> Iterable[Any]:
-        """The elements of the domain."""
         return dict.fromkeys(self._type.keys).keys()
 
     def values(self) -> Iterable[Any]:
-        """What it holds for each key."""
         return _Entries(self, self.__getitem__)
 
     def items(self) -> Iterable[tuple[Any, Any]]:
-        """Each key, with what it holds for it."""
         return _Entries(self, lambda key: (key, self[key]))
 
     def get(self, key: Any, default: Any = None, /) -> Any:
-        """What it holds for a key; ``default`` for what is no key."""
         return self[key] if key in self._type.keys else default
 
     def update(self, other: Any, /) -> None:
-        """Assign to some keys."""
         for key, value in other if isinstance(other, Iterator) else dict(other).items():
             self[key] = value
 
     def __copy__(self) -> Any:
         return dict(self.items())
 
-    def __deepcopy__(self, known: dict[int, Any]) -> Any:
+    def __deepcopy__(self, memo: dict[int, Any]) -> Any:
         return {key: copy.deepcopy(value) for key, value in self.items()}
 
 
 class _Entries:
-    """The values or the items of a map, each read when a loop gets to it."""
+    """The values or items of a map, read lazily during iteration."""
 
-    def __init__(self, of: MapView, entry: Callable[[Any], Any]) -> None:
-        self._of, self._entry = of, entry
+    def __init__(self, view: MapView, entry: Callable[[Any], Any]) -> None:
+        self._of, self._entry = view, entry
 
     def __iter__(self) -> Iterator[Any]:
         return map(self._entry, self._of)
@@ -453,7 +435,7 @@ class _Entries:
 
 
 class SetView(CollectionView):
-    """A set of scalars or records. A loop visits it in the order of their type."""
+    """A set of scalars or records. It iterates in the order of the element type."""
 
     __slots__ = ()
 
@@ -461,7 +443,7 @@ class SetView(CollectionView):
         return self._element(element) in self._plain
 
     def _element(self, element: Any) -> Plain:
-        """What stands for ``element`` if it is in; of what cannot be in, something that never is."""
+        """Return the plain form of ``element``, or a sentinel that is in no set if it has the wrong type."""
         if self._type.of.is_scalar and not isinstance(element, View | RecordLiteral):
             return element if self._type.of.contains(element) else _LIVE
         try:
@@ -470,7 +452,7 @@ class SetView(CollectionView):
             return _LIVE
 
     def _elements(self, other: Any) -> frozenset[Plain]:
-        """The same for all elements of another set."""
+        """Apply ``_element`` to all elements of another set."""
         if isinstance(other, SetView) and other._type == self._type:
             return frozenset(other._plain)
         if not isinstance(other, SetView | set | frozenset):
@@ -531,13 +513,13 @@ class SetView(CollectionView):
         return bool(self._plain > self._elements(other))
 
     def _combined(self, combine: Callable[[Any, Any], Any], others: Iterable[Iterable[Any]]) -> SetView:
-        found: SetView = self.copy()
+        result: SetView = self.copy()
         for other in others:
-            found = combine(found, found._taken("intersection", other) if combine is operator.and_ else set(other))
-        return found
+            result = combine(result, result._taken("intersection", other) if combine is operator.and_ else set(other))
+        return result
 
     def _taken(self, method: str, other: Iterable[Any]) -> set[Any]:
-        """The elements that a method of Python's sets takes from ``other``."""
+        """Consume as much of ``other`` as the named method of Python's ``set`` would, and return those elements."""
         if method not in STOP_WHEN_COVERED or not isinstance(other, Iterator) or not self:
             return set(other)
         taken = set()
@@ -548,89 +530,76 @@ class SetView(CollectionView):
         return taken
 
     def _update(self, combine: Callable[[Any, Any], Any], others: Iterable[Iterable[Any]]) -> None:
-        place = self._target()
+        slot = self._target()
         for other in others:
             is_lazy = isinstance(other, Iterator) and combine in (operator.or_, operator.sub)
             for part in ([element] for element in other) if is_lazy else [other]:
-                place.write(SetView(self._type, place.read(), None)._combined(combine, [part])._plain)
+                slot.write(SetView(self._type, slot.read(), None)._combined(combine, [part])._plain)
 
     def union(self, *others: Iterable[Any]) -> SetView:
-        """What is in this or in any of the others."""
         return self._combined(operator.or_, others)
 
     def intersection(self, *others: Iterable[Any]) -> SetView:
-        """What is in this and in all of the others."""
         return self._combined(operator.and_, others)
 
     def difference(self, *others: Iterable[Any]) -> SetView:
-        """What is in this and in none of the others."""
         return self._combined(operator.sub, others)
 
     def symmetric_difference(self, other: Iterable[Any], /) -> SetView:
-        """What is in one of the two only."""
         return self._combined(operator.xor, [other])
 
     def update(self, *others: Iterable[Any]) -> None:
-        """Become the union."""
         self._update(operator.or_, others)
 
     def intersection_update(self, *others: Iterable[Any]) -> None:
-        """Become the intersection."""
         self._update(operator.and_, others)
 
     def difference_update(self, *others: Iterable[Any]) -> None:
-        """Become the difference."""
         self._update(operator.sub, others)
 
     def symmetric_difference_update(self, other: Iterable[Any], /) -> None:
-        """Become the symmetric difference."""
         self._update(operator.xor, [other])
 
     def issubset(self, other: Iterable[Any], /) -> bool:
-        """Whether all its elements are in the other."""
         return self <= self._taken("issubset", other)
 
     def issuperset(self, other: Iterable[Any], /) -> bool:
-        """Whether it has all elements of the other."""
         return all(self >= {element} for element in other)
 
     def isdisjoint(self, other: Iterable[Any], /) -> bool:
-        """Whether it has no element of the other."""
         return not any(self & {element} for element in other)
 
     def add(self, element: Any) -> None:
-        """Put ``element`` in; one that cannot be in is a fault of the model."""
+        """Add ``element``. A value outside the element type is a model error."""
         plain = lower(self._type.of, element)
-        place = self._target()
-        place.write(place.read() | {plain})
+        slot = self._target()
+        slot.write(slot.read() | {plain})
 
     def discard(self, element: Any) -> None:
-        """Take ``element`` out if it is in."""
-        place = self._target()
-        place.write(place.read() - {self._element(element)})
+        slot = self._target()
+        slot.write(slot.read() - {self._element(element)})
 
     def remove(self, element: Any) -> None:
-        """Take ``element`` out; it must be in."""
+        """Remove ``element``. Its absence is a model error."""
         if self._element(element) not in self._target().read():
             raise ModelFault(f"{show(element)} is not in the set")
         self.discard(element)
 
     def pop(self) -> Any:
-        """Take the first element out; an empty set is a fault of the model."""
-        place = self._target()
-        if not place.read():
+        """Remove and return the smallest element. An empty set is a model error."""
+        slot = self._target()
+        if not slot.read():
             raise ModelFault("pop from an empty set")
-        first = min(place.read(), key=self._type.of.index)
-        place.write(place.read() - {first})
+        first = min(slot.read(), key=self._type.of.index)
+        slot.write(slot.read() - {first})
         return lift(self._type.of, first)
 
     def clear(self) -> None:
-        """Take everything out."""
         self._target().write(frozenset())
 
 
 class _Elements(CollectionView):
-    """What bags and queues share."""
+    """Common base of bags and queues."""
 
     __slots__ = ()
     _word: ClassVar[str]
@@ -648,7 +617,6 @@ class _Elements(CollectionView):
         return self.count(element) > 0
 
     def count(self, element: Any) -> int:
-        """How often ``element`` is in."""
         element = int(element) if isinstance(element, float) and element.is_integer() else element
         try:
             return int(self._plain.count(lower(self._type.of, element, is_compared=True)))
@@ -656,34 +624,31 @@ class _Elements(CollectionView):
             return 0
 
     def remove(self, element: Any) -> None:
-        """Take one ``element`` out, of a queue the first; it must be in."""
+        """Remove the first occurrence of ``element``. Its absence is a model error."""
         plain = lower(self._type.of, element)
-        place = self._target()
-        held = place.read()
-        if plain not in held:
+        slot = self._target()
+        current = slot.read()
+        if plain not in current:
             raise ModelFault(f"{self._type.of.show(plain)} is not in the {self._word}")
-        k = held.index(plain)
-        place.write(held[:k] + held[k + 1 :])
+        k = current.index(plain)
+        slot.write(current[:k] + current[k + 1 :])
 
     def clear(self) -> None:
-        """Take everything out."""
         self._target().write(())
 
 
 class BagView(_Elements):
-    """A bag: repetitions count, order does not."""
-
     __slots__ = ()
     _word = "bag"
 
     def add(self, element: Any) -> None:
-        """Put one ``element`` in; a full bag is a fault of the model."""
+        """Add ``element``. A full bag is a model error."""
         plain = lower(self._type.of, element)
-        place = self._target()
-        held = place.read()
-        if len(held) >= self._type.most:
-            raise self._type.overflow(len(held) + 1)
-        place.write(self._type.canonical((*held, plain)))
+        slot = self._target()
+        current = slot.read()
+        if len(current) >= self._type.most:
+            raise self._type.overflow(len(current) + 1)
+        slot.write(self._type.canonical((*current, plain)))
 
 
 class FifoView(_Elements):
@@ -693,61 +658,54 @@ class FifoView(_Elements):
     _word = "queue"
 
     def append(self, element: Any) -> None:
-        """Put ``element`` at the tail; a full queue is a fault of the model."""
+        """Add ``element`` at the tail. A full queue is a model error."""
         plain = lower(self._type.of, element)
-        place = self._target()
-        held = place.read()
-        if len(held) >= self._type.capacity:
-            raise self._type.overflow(len(held) + 1)
-        place.write((*held, plain))
+        slot = self._target()
+        current = slot.read()
+        if len(current) >= self._type.capacity:
+            raise self._type.overflow(len(current) + 1)
+        slot.write((*current, plain))
 
     def popleft(self) -> Any:
-        """Take the head off; an empty queue is a fault of the model."""
-        place = self._target()
-        held = place.read()
-        if not held:
+        """Remove and return the head. An empty queue is a model error."""
+        slot = self._target()
+        current = slot.read()
+        if not current:
             raise ModelFault("an empty queue has no head")
-        place.write(held[1:])
-        return lift(self._type.of, held[0])
+        slot.write(current[1:])
+        return lift(self._type.of, current[0])
 
-    def _as_list(self, operation: Callable[..., Any], *arguments: Any, **named: Any) -> Any:
-        """Do with the queue what an operation does with a list."""
-        place = self._target()
-        elements = [lift(self._type.of, element) for element in place.read()]
-        result = operation(elements, *arguments, **named)
-        place.write(lower(self._type, elements))
+    def _as_list(self, operation: Callable[..., Any], *arguments: Any, **keywords: Any) -> Any:
+        """Apply a list operation to the queue, and write the result back."""
+        slot = self._target()
+        elements = [lift(self._type.of, element) for element in slot.read()]
+        result = operation(elements, *arguments, **keywords)
+        slot.write(lower(self._type, elements))
         return result
 
     def appendleft(self, element: Any, /) -> None:
-        """Put ``element`` at the head."""
         self.insert(0, element)
 
     def insert(self, index: int, element: Any, /) -> None:
-        """Put ``element`` before the one at an index."""
         self._as_list(list.insert, index, element)
 
     def extend(self, elements: Iterable[Any], /) -> None:
-        """Put elements at the tail."""
-        if isinstance(elements, Iterator):  # a generator may read the queue
+        if isinstance(elements, Iterator):  # A generator may read the queue.
             for element in elements:
                 self.append(element)
         else:
             self._as_list(list.extend, list(elements))
 
     def pop(self, index: int = -1, /) -> Any:
-        """Take the element at an index out."""
         return self._as_list(list.pop, index)
 
     def reverse(self) -> None:
-        """Turn the order around."""
         self._as_list(list.reverse)
 
     def sort(self, *, key: Callable[[Any], Any] | None = None, reverse: bool = False) -> None:
-        """Bring the elements in order."""
         self._as_list(list.sort, key=key, reverse=reverse)
 
     def index(self, element: Any, /) -> int:
-        """Where ``element`` is first; it must be in."""
         return list(self).index(element)
 
     def __getitem__(self, index: int | slice) -> Any:
@@ -759,10 +717,10 @@ class FifoView(_Elements):
         self._as_list(list.__setitem__, index, list(value) if isinstance(index, slice) else value)
 
     def __delitem__(self, index: int | slice) -> None:
-        place = self._target()
-        rest = list(place.read())
+        slot = self._target()
+        rest = list(slot.read())
         del rest[index if isinstance(index, slice) else _place(rest, index)]
-        place.write(tuple(rest))
+        slot.write(tuple(rest))
 
     def __copy__(self) -> Any:
         return list(self)
@@ -792,7 +750,7 @@ class FifoView(_Elements):
         return list(self) >= list(other)
 
 
-Sequence.register(FifoView)  # so that the patterns of lists match it
+Sequence.register(FifoView)  # so that sequence patterns match it
 
 
 def _place(elements: Sequence[Plain], index: int) -> int:

@@ -1,7 +1,7 @@
-"""Warnings: the model is accepted, but its verdicts may be about something other than its author meant.
+"""Warnings about a model that is valid, but may not mean what its author intended.
 
-Any layer that has the bound model may ``warn``. Engines hand the warnings on in ``Run.warnings``, and every report
-shows them at the verdicts. They never change a verdict.
+Any layer that has the bound model can call ``warn``. Engines pass the warnings on in ``Run.warnings``, and every report
+shows them with the verdicts. Warnings never change a verdict.
 """
 
 from __future__ import annotations
@@ -13,15 +13,15 @@ from dataclasses import dataclass
 from conclave.base.errors import ConclaveWarning, Position
 
 _KEPT = "__conclave_warnings__"
-"""Where a model keeps its warnings: no name that a model could declare."""
+"""Attribute that holds a model's warnings. No model can declare this name."""
 
 EMPTY_MODEL = "empty model"
-"""The kind of warning that nothing happens in a model, which makes its verdicts say little."""
+"""The kind of warning for a model without behavior, whose verdicts are nearly vacuous."""
 
 
 @dataclass(frozen=True)
 class ModelWarning:
-    """What is doubtful in a model, where, and what to write instead. kind: a word or two for programs."""
+    """A suspicious construct in a model, with its position and a remedy. ``kind`` is a short machine-readable tag."""
 
     kind: str
     problem: str
@@ -43,23 +43,21 @@ def begin_warnings(model: object) -> None:
 
 
 def warn(model: object, warning: ModelWarning) -> None:
-    """Attach a warning to a bound model; an equal one is attached once."""
+    """Attach a warning to a bound model, ignoring duplicates."""
     vars(model).setdefault(_KEPT, {})[warning] = None
 
 
 def warnings_of(*models: object) -> tuple[ModelWarning, ...]:
-    """The warnings attached to bound models so far."""
     return distinct(warning for model in models for warning in vars(model).get(_KEPT, ()))
 
 
-def distinct(found: Iterable[ModelWarning]) -> tuple[ModelWarning, ...]:
-    """Each warning once, in the order of the source."""
-    return tuple(sorted(dict.fromkeys(found), key=_place))
+def distinct(model_warnings: Iterable[ModelWarning]) -> tuple[ModelWarning, ...]:
+    return tuple(sorted(dict.fromkeys(model_warnings), key=_place))
 
 
-def issue(found: Iterable[ModelWarning]) -> None:
-    """Hand warnings to Python's ``warnings`` module, which scripts, notebooks and pytest listen to."""
-    for warning in found:
+def issue(model_warnings: Iterable[ModelWarning]) -> None:
+    """Pass warnings to Python's ``warnings`` module, so that scripts, notebooks and pytest show them."""
+    for warning in model_warnings:
         file, line = _place(warning)
         warnings.warn_explicit(warning.words, ConclaveWarning, file or "<model>", line)
 

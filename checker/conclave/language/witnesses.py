@@ -1,4 +1,4 @@
-"""``@reachable``: a property that holds if some run gets to a state. Engines search for it as for a violation."""
+"""``@reachable``: reachability goals, which engines search for as violations of the negated goal."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from conclave.language.properties import Property, Scope
 F = TypeVar("F", bound=Callable[..., Any])
 
 NEGATION = "__conclave_negation__"
-"""Where a goal that Conclave has made keeps its negation: models cannot call the tool's functions."""
+"""Attribute in which a generated goal stores its negation, since compiled code cannot call the checker's functions."""
 
 
 def reachable(function: F) -> F:
@@ -21,11 +21,11 @@ def reachable(function: F) -> F:
 
 
 def witnesses_of(model: Model) -> list[Property]:
-    """For each method marked ``@reachable``, the invariant that its witness violates."""
-    kind = type(model)
+    """Return, for each ``@reachable`` method, the invariant whose counterexample is a witness."""
+    cls = type(model)
     return [
-        Property(name.replace("_", " "), Scope.ALWAYS, _never(getattr(kind, name)), is_witness=True)
-        for name in marked_names(kind, REACHABLE)
+        Property(name.replace("_", " "), Scope.ALWAYS, _never(getattr(cls, name)), is_witness=True)
+        for name in marked_names(cls, REACHABLE)
     ]
 
 

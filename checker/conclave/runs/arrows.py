@@ -1,7 +1,7 @@
-"""What became of each message of a run: which receipt belongs to which sending.
+"""Matches each message that a run sends with the step that receives, loses or drops it.
 
-A trace says what each step sent and what it took off a link. The rest is found here, from the order of the links and
-from the states: what a link no longer holds, although nobody took it, was dropped (by a crash of its target).
+A trace records what each step sent and received. The rest follows from the order of the links and from the states: a
+message that disappears without being received was dropped, as by a crash of its target.
 """
 
 from __future__ import annotations
@@ -17,26 +17,24 @@ from conclave.runs.trace import Trace, TraceStep
 
 
 class Fate(Enum):
-    """What became of a message."""
-
     RECEIVED = "received"
     LOST = "lost"
-    """The link lost it."""
+    """Lost by a fault of the link."""
     DROPPED = "dropped"
-    """It was on its way to a node that went down (or whose links were emptied)."""
+    """In transit when its target crashed or its link was cleared."""
     VANISHED = "vanished"
-    """Its target was down when it was sent."""
+    """Sent while its target was down."""
     UNDERWAY = "underway"
-    """It is still on its way when the run ends."""
+    """Still in transit when the run ends."""
 
 
 @dataclass(frozen=True)
 class Arrow:
-    """A message from the step that sent it to the step that ends it.
+    """The lifetime of one message, as an arrow in a sequence diagram.
 
-    sent: number of the sending step; 0 for a message that is there from the beginning. end: number of the step that
-    takes it, loses it or drops it (for one that vanishes, the sending step); None while it is under way.
-    doubled: for a copy that the network made, the number of the step that made it.
+    sent: number of the sending step; 0 for a message in the initial state.
+    end: number of the step that receives, loses or drops it (the sending step if it vanishes); None while in transit.
+    duplicated_at: for a copy, the number of the step that created it.
     """
 
     message: Message
@@ -47,90 +45,90 @@ class Arrow:
 
 
 _Waiting = dict[tuple[str, Plain, Plain], list[int]]
-"""By link: the messages on their way, as numbers of arrows, the oldest first."""
+"""For each link, the indices of the arrows in transit, oldest first."""
 
 
 def arrows_of(trace: Trace) -> tuple[Arrow, ...]:
-    """Every message of a run, in the order in which they were sent."""
-    made: list[Arrow] = []
-    waiting: _Waiting = {}
-    _settle(trace.model, trace.initial, made, waiting, 0)
+    """Return an arrow for every message of a run, in the order of sending."""
+    arrows: list[Arrow] = []
+    in_transit: _Waiting = {}
+    _settle(trace.model, trace.initial, arrows, in_transit, 0)
     for step in trace.steps:
         if step.received is not None:
-            _take(step, made, waiting)
+            _take(step, arrows, in_transit)
         for message in step.sent:
             if message.vanished:
-                made.append(Arrow(message, step.number, step.number, Fate.VANISHED))
+                arrows.append(Arrow(message, step.number, step.number, Fate.VANISHED))
             else:
-                waiting.setdefault(_key(message), []).append(len(made))
-                made.append(Arrow(message, step.number, None, Fate.UNDERWAY))
+                in_transit.setdefault(_key(message), []).append(len(arrows))
+                arrows.append(Arrow(message, step.number, None, Fate.UNDERWAY))
         if step.state is not None:
-            _settle(trace.model, step.state, made, waiting, step.number)
-    return tuple(made)
+            _settle(trace.model, step.state, arrows, in_transit, step.number)
+    return tuple(arrows)
 
 
 def _key(message: Message) -> tuple[str, Plain, Plain]:
     return message.network, message.source, message.target
 
 
-def _take(step: TraceStep, made: list[Arrow], waiting: _Waiting) -> None:
-    """The step delivers, loses or doubles the oldest message on the link that says what it received."""
+def _take(step: TraceStep, arrows: list[Arrow], in_transit: _Waiting) -> None:
+    """Deliver, lose or duplicate the oldest message on the link that equals the one that ``step`` received."""
     assert step.received is not None
-    link = waiting.get(_key(step.received), [])
-    places = [k for k, arrow in enumerate(link) if made[arrow].message.content == step.received.content]
-    if not places:
+    link = in_transit.get(_key(step.received), [])
+    matches = [k for k, arrow in enumerate(link) if arrows[arrow].message.content == step.received.content]
+    if not matches:
         return
-    place = places[0]
-    arrow = link[place]
-    if step.rule.may_never_come:  # the message stays where it is, and may arrive again
-        waits = next((link[k] for k in places if made[link[k]].end is None), None)
-        taken = replace(made[arrow if waits is None else waits], end=step.number, fate=Fate.RECEIVED)
-        if waits is None:
-            made.append(taken)
+    first = matches[0]
+    arrow = link[first]
+    if step.rule.may_never_come:  # The message stays on the link and may arrive again.
+        pending = next((link[k] for k in matches if arrows[link[k]].end is None), None)
+        received = replace(arrows[arrow if pending is None else pending], end=step.number, fate=Fate.RECEIVED)
+        if pending is None:
+            arrows.append(received)
         else:
-            made[waits] = taken
+            arrows[pending] = received
         return
     if step.rule.action is Action.DUPLICATE:
-        link.insert(place + 1, len(made))
-        made.append(replace(made[arrow], doubled=step.number))
+        link.insert(first + 1, len(arrows))
+        arrows.append(replace(arrows[arrow], doubled=step.number))
         return
-    fate = Fate.LOST if step.rule.action is Action.LOSE else Fate.RECEIVED
-    made[arrow] = replace(made[arrow], end=step.number, fate=fate)
-    del link[place]
+    outcome = Fate.LOST if step.rule.action is Action.LOSE else Fate.RECEIVED
+    arrows[arrow] = replace(arrows[arrow], end=step.number, fate=outcome)
+    del link[first]
 
 
-def _settle(model: Model, state: State, made: list[Arrow], waiting: _Waiting, number: int) -> None:
-    """Make the links hold what the state says: what is missing was dropped in this step, the oldest first."""
+def _settle(model: Model, state: State, arrows: list[Arrow], in_transit: _Waiting, number: int) -> None:
+    """Update ``in_transit`` to match ``state``. Missing messages count as dropped in this step, oldest first."""
     values = dict(zip(model.variables, state, strict=True))
     for name, links in model.networks.items():
         for source, row in zip(links.node, values[name], strict=True):
             for target, queue in zip(links.node, row, strict=True):
-                link = waiting.get((name, source, target), [])
-                kept, unknown = _kept(links, [made[arrow].message.content for arrow in link], list(queue))
+                link = in_transit.get((name, source, target), [])
+                kept, unknown = _kept(links, [arrows[arrow].message.content for arrow in link], list(queue))
                 for k, arrow in enumerate(link):
-                    if k not in kept and made[arrow].end is None:
-                        made[arrow] = replace(made[arrow], end=number, fate=Fate.DROPPED)
-                left = [arrow for k, arrow in enumerate(link) if k in kept]
+                    if k not in kept and arrows[arrow].end is None:
+                        arrows[arrow] = replace(arrows[arrow], end=number, fate=Fate.DROPPED)
+                remaining = [arrow for k, arrow in enumerate(link) if k in kept]
                 for content in unknown:
-                    left.append(len(made))
-                    made.append(Arrow(Message(name, source, target, content), number, None, Fate.UNDERWAY))
-                if left or link:
-                    waiting[name, source, target] = left
+                    remaining.append(len(arrows))
+                    arrows.append(Arrow(Message(name, source, target, content), number, None, Fate.UNDERWAY))
+                if remaining or link:
+                    in_transit[name, source, target] = remaining
 
 
-def _kept(links: Links, known: list[Plain], held: list[Plain]) -> tuple[set[int], list[Plain]]:
-    """Which of the known messages a link still holds, matched from the newest back, and what it holds besides."""
+def _kept(links: Links, tracked: list[Plain], queue: list[Plain]) -> tuple[set[int], list[Plain]]:
+    """Return the indices of the tracked messages still on a link, matched newest first, and the untracked contents."""
     if links.forgets_nothing:
-        return {k for k, content in enumerate(known) if content in held}, [one for one in held if one not in known]
+        return {k for k, content in enumerate(tracked) if content in queue}, [c for c in queue if c not in tracked]
     kept: set[int] = set()
     unknown: list[Plain] = []
-    k = len(known)
-    for content in reversed(held):
-        places = range(k - 1, -1, -1) if links.order is Order.FIFO else range(len(known) - 1, -1, -1)
-        place = next((p for p in places if p not in kept and known[p] == content), None)
-        if place is None:
+    k = len(tracked)
+    for content in reversed(queue):
+        candidates = range(k - 1, -1, -1) if links.order is Order.FIFO else range(len(tracked) - 1, -1, -1)
+        match = next((p for p in candidates if p not in kept and tracked[p] == content), None)
+        if match is None:
             unknown.insert(0, content)
         else:
-            kept.add(place)
-            k = place
+            kept.add(match)
+            k = match
     return kept, unknown

@@ -1,4 +1,4 @@
-"""Probabilities and averages of a model whose steps draw: what the best and the worst scheduler make of them."""
+"""Results of probabilistic model checking: probabilities and expected costs under the best and worst scheduler."""
 
 from __future__ import annotations
 
@@ -10,77 +10,77 @@ from conclave.runs.pictures import picture
 from conclave.runs.trace import Trace
 
 NINES = Fraction(99, 100)
-"""The part of all runs that the last line of a distribution speaks of."""
+"""The probability whose quantile ends a printed distribution."""
 
 
 LEADER = "a leader is agreed on"
-"""What is to come, unless somebody asks for something else."""
+"""Description of the default goal."""
 
 
 class Unfinished(Exception):
-    """The work on probabilities was stopped; the message says what is known by then, if anything."""
+    """Raised if a probabilistic analysis is stopped. The message gives the partial results, if any."""
 
 
 def in_full(number: Fraction | int) -> str:
-    """All digits of a fraction; ``str`` refuses more than 4300."""
+    """Format a fraction with all its digits; ``str`` refuses more than 4300."""
     return "/".join(str(Decimal(part)) for part in (number.numerator, number.denominator)).removesuffix("/1")
 
 
 def rounded(number: Fraction | int, digits: int = 4, rounding: str = ROUND_HALF_EVEN) -> str:
-    """``2.667``, ``0.999999``, ``1.0e-08``: some digits of a number, and more if it would look like 1 and is not."""
-    near = Context(digits, rounding).divide(Decimal(number.numerator), Decimal(number.denominator)).normalize()
-    if near == 1 and number != 1:
-        sign, off = "-+"[number > 1], abs(1 - Fraction(number))
-        return rounded(number, digits + 1, rounding) if off >= Fraction(1, 10**12) else f"1 {sign} {rounded(off, 2)}"
-    if not near or -4 <= near.adjusted() < max(digits, 4):
-        return f"{near:f}"
-    mantissa = f"{near.scaleb(-near.adjusted()):f}"
-    return f"{mantissa if '.' in mantissa else mantissa + '.0'}e{near.adjusted():+03d}"
+    """Format a number as ``2.667`` or ``1.0e-08``, with extra digits if it would otherwise round to 1."""
+    approx = Context(digits, rounding).divide(Decimal(number.numerator), Decimal(number.denominator)).normalize()
+    if approx == 1 and number != 1:
+        sign, gap = "-+"[number > 1], abs(1 - Fraction(number))
+        return rounded(number, digits + 1, rounding) if gap >= Fraction(1, 10**12) else f"1 {sign} {rounded(gap, 2)}"
+    if not approx or -4 <= approx.adjusted() < max(digits, 4):
+        return f"{approx:f}"
+    mantissa = f"{approx.scaleb(-approx.adjusted()):f}"
+    return f"{mantissa if '.' in mantissa else mantissa + '.0'}e{approx.adjusted():+03d}"
 
 
-def percent(part: Fraction) -> str:
-    """``37.50``; never 0.00 or 100.00 for what is neither."""
-    text = f"{float(part) * 100:.2f}"
-    if text == "0.00" and part:
-        return rounded(part * 100, 2)
-    return ">99.99" if text == "100.00" and part != 1 else text
+def percent(probability: Fraction) -> str:
+    """Format a probability as ``37.50``. Only exactly 0 and 1 give 0.00 and 100.00."""
+    text = f"{float(probability) * 100:.2f}"
+    if text == "0.00" and probability:
+        return rounded(probability * 100, 2)
+    return ">99.99" if text == "100.00" and probability != 1 else text
 
 
 @dataclass(frozen=True)
 class Value:
-    """A number between two others, which are the same where it is known exactly."""
+    """An interval that encloses a number. Its ends are equal if the number is known exactly."""
 
     low: Fraction
     high: Fraction
 
     @staticmethod
     def exactly(value: Fraction | int) -> Value:
-        """A number that is known."""
         return Value(Fraction(value), Fraction(value))
 
     @property
     def is_exact(self) -> bool:
-        """Whether it is a known fraction."""
         return self.low == self.high
 
     def __str__(self) -> str:
-        """``16``, ``8/3``, or ``≈2.666666667``, which is right to all its digits."""
+        """Format as ``16``, ``8/3``, or ``≈2.666666667``, in which all digits are correct."""
         if self.is_exact:
             return in_full(self.low)
         for digits in range(9, 0, -1):
-            near = round(self.low, digits)
-            if near == round(self.high, digits) and (near not in (0, 1) or self.low <= near <= self.high):
-                return f"≈{float(near):.{digits}f}"
+            approx = round(self.low, digits)
+            if approx == round(self.high, digits) and (approx not in (0, 1) or self.low <= approx <= self.high):
+                return f"≈{float(approx):.{digits}f}"
         return f"{rounded(self.low, 3)} to {rounded(self.high, 3)}"
 
 
 @dataclass(frozen=True)
 class Average:
-    """How much of something runs take on average until the goal, with the best and with the worst scheduler.
+    """The expected cost of reaching the goal.
 
-    most: None where schedulers can put off the end for as long as they like, and take more and more. trace: where the
-    two differ, a run that the worst one makes. at_random: how much it is if every possible step, and
-    every initial state, is as likely.
+    what: the quantity that is counted.
+    least: the value under the best scheduler.
+    most: the value under the worst scheduler; None if schedulers can make it arbitrarily large.
+    trace: a run under the worst scheduler, if the two values differ.
+    at_random: the value if the initial state and each enabled step are chosen uniformly.
     """
 
     what: str
@@ -93,11 +93,12 @@ class Average:
 
 @dataclass(frozen=True)
 class Distribution:
-    """Which part of all runs gets to the goal with at most 0, 1, 2, ... of something; rounded down, by very little.
+    """The probability of reaching the goal at a cost of at most 0, 1, 2, ..., rounded down slightly.
 
-    worst, best: with the scheduler for which this part is smallest, and largest; if runs take thousands, only the first
-    parts. marks: the same for some round numbers on the scale of the quantile. quantile: the least number that is
-    enough for 99 of 100 runs, if it is known.
+    worst: the minimal probabilities over all schedulers; only the first ones if costs run into the thousands.
+    best: the maximal probabilities, likewise.
+    marks: the cost and both probabilities, for some round costs on the scale of the quantile.
+    quantile: the smallest cost that suffices with probability 0.99, if it is known.
     """
 
     what: str
@@ -109,11 +110,14 @@ class Distribution:
 
 @dataclass(frozen=True)
 class Chances:
-    """What is likely of a configuration. event: what is to come, in words.
+    """The probabilistic analysis of one configuration.
 
-    least, most: the probability of getting there with the worst and the best scheduler that is fair. averages: where
-    the most is 1; they have no most unless the least is 1, too. distribution: only where the least is 1. trap:
-    otherwise a run to where one may stay for ever without.
+    event: describes the goal.
+    least: the minimal probability of reaching it, over all fair schedulers.
+    most: the maximal probability.
+    averages: expected costs, if ``most`` is 1. They have no maximum unless ``least`` is 1 too.
+    distribution: the distribution of the cost, if ``least`` is 1.
+    trap: otherwise, a run to a state from which the goal can be avoided forever.
     """
 
     event: str
@@ -125,20 +129,20 @@ class Chances:
 
     @property
     def summary(self) -> dict[str, str]:
-        """What is recorded of it: ``{"probability": "1", "rounds": "8/3"}``."""
-        pairs = {"probability": (self.least, self.most)} | {one.what: (one.least, one.most) for one in self.averages}
-        return {what: _from_to(least, most) for what, (least, most) in pairs.items()}
+        """The values that a suite records: ``{"probability": "1", "rounds": "8/3"}``."""
+        pairs = {"probability": (self.least, self.most)} | {a.what: (a.least, a.most) for a in self.averages}
+        return {quantity: _from_to(low, high) for quantity, (low, high) in pairs.items()}
 
     def _repr_html_(self) -> str | None:
         return picture(self)
 
     @property
     def is_certain(self) -> bool:
-        """Whether the goal is reached with probability 1, whatever a fair scheduler does."""
+        """Whether every fair scheduler reaches the goal with probability 1."""
         return self.least.low == 1
 
 
-def _from_to(least: Value, most: Value | None) -> str:
-    if most is None:
-        return f"{least} or more"
-    return str(least) if least == most else f"{least} to {most}"
+def _from_to(low: Value, high: Value | None) -> str:
+    if high is None:
+        return f"{low} or more"
+    return str(low) if low == high else f"{low} to {high}"

@@ -1,4 +1,4 @@
-"""Which properties a model is checked for: those of every election, and those that it carries itself."""
+"""Selects the properties to check, among the standard election properties and the model's own."""
 
 from __future__ import annotations
 
@@ -28,10 +28,12 @@ P = TypeVar("P", Property, TemporalProperty)
 
 @dataclass(frozen=True)
 class Chosen:
-    """What a model is checked for.
+    """The properties that a model is checked for.
 
-    states, temporal: its properties, model errors aside. errors: whether model errors were asked about, too, and not
-    only looked for on the way. left_out: which properties are not asked with these parameters, and why.
+    states: the state properties, without "no model error".
+    temporal: the temporal properties, with their formulas.
+    errors: whether "no model error" is requested, rather than only checked along the way.
+    left_out: the reason for each property that is not checked with these parameters.
     """
 
     states: tuple[Property, ...]
@@ -41,71 +43,67 @@ class Chosen:
 
 
 def choose(model: Model, names: Sequence[str] = ()) -> Chosen:
-    """The properties to check: those named, or all but what the model does not claim. Lemmas have to be named.
+    """Select the named properties, or by default all that the model claims. Lemmas are selected only by name.
 
-    Raises ``UsageError`` for a name that there is not, ``ModelMistake`` for a temporal property without a formula, and
-    for a claim that there is not.
+    Raise ``UsageError`` for an unknown name, and ``ModelMistake`` for an invalid formula or an unknown name in
+    ``claims``.
     """
     states, temporal = state_properties(model), temporal_properties(model)
     states += further_properties(model)
     if names:
         states += _told_apart(model, lemmas_of(model))
-    known = [NO_MODEL_ERROR.name, *(one.name for one in states), *(one.name for one in temporal)]
+    valid = [NO_MODEL_ERROR.name, *(prop.name for prop in states), *(prop.name for prop in temporal)]
     unclaimed = not_claimed(type(model))
     left_out = {} if names else dict.fromkeys(unclaimed, "not claimed by the model")
-    wanted = [_named(model, known, name) for name in names] or [name for name in known if name not in left_out]
-    lacking = {name: why for name, why in not_applicable(type(model)).items() if name in (*wanted, *left_out)}
-    wanted, left_out = [name for name in wanted if name not in lacking], left_out | lacking
-    asked = []
-    for one in temporal:
-        if one.name in wanted:
-            made = one.formula(model)
-            if isinstance(made, LeftOut):
-                left_out[one.name] = made.reason
+    selected = [_named(model, valid, name) for name in names] or [name for name in valid if name not in left_out]
+    skipped = {name: reason for name, reason in not_applicable(type(model)).items() if name in (*selected, *left_out)}
+    selected, left_out = [name for name in selected if name not in skipped], left_out | skipped
+    formulas = []
+    for prop in temporal:
+        if prop.name in selected:
+            formula = prop.formula(model)
+            if isinstance(formula, LeftOut):
+                left_out[prop.name] = formula.reason
             else:
-                asked.append((one, made))
+                formulas.append((prop, formula))
     return Chosen(
-        tuple(one for one in states if one.name in wanted), tuple(asked), NO_MODEL_ERROR.name in wanted, left_out
+        tuple(p for p in states if p.name in selected), tuple(formulas), NO_MODEL_ERROR.name in selected, left_out
     )
 
 
 def state_properties(model: Model) -> list[Property]:
-    """All properties of states, those of every election first."""
     return [*claims_about_elections(type(model))[0], *_told_apart(model, invariants_of(model))]
 
 
 def further_properties(model: Model) -> list[Property]:
-    """The properties that engines search for like those of states, but that no single state violates."""
+    """Return the properties that engines search for like invariants, although no single state violates them."""
     return _told_apart(model, [*step_properties_of(model), *witnesses_of(model)])
 
 
 def temporal_properties(model: Model) -> list[TemporalProperty]:
-    """All temporal properties, those of every election first."""
     return [*claims_about_elections(type(model))[1], *_told_apart(model, temporal_of(model))]
 
 
-def _told_apart(model: Model, own: Sequence[P]) -> list[P]:
-    """The author's own properties; one that is called as a common one is becomes ``own uniqueness``."""
+def _told_apart(model: Model, properties: Sequence[P]) -> list[P]:
+    """Rename a model's properties that clash with standard ones, as in ``own uniqueness``."""
     states, temporal = claims_about_elections(type(model))
-    taken = {NO_MODEL_ERROR.name} | {one.name for one in states} | {one.name for one in temporal}
-    free = {one.name for one in own} - taken
-    found = []
-    for one in own:
-        name = one.name
-        while name in taken or (name != one.name and name in free):
+    taken = {NO_MODEL_ERROR.name} | {prop.name for prop in states} | {prop.name for prop in temporal}
+    unique = {prop.name for prop in properties} - taken
+    renamed = []
+    for prop in properties:
+        name = prop.name
+        while name in taken or (name != prop.name and name in unique):
             name = f"own {name}"
-        found.append(replace(one, name=name))
-    return found
+        renamed.append(replace(prop, name=name))
+    return renamed
 
 
-def _named(model: Model, known: Sequence[str], name: str) -> str:
+def _named(model: Model, names: Sequence[str], name: str) -> str:
     if not isinstance(name, str):
-        raise UsageError(f"{name!r} is not the name of a property, such as {known[-1]!r}")
-    told = plain(name)
-    if told not in known:
-        close = difflib.get_close_matches(told, known, n=1)
+        raise UsageError(f"{name!r} is not the name of a property, such as {names[-1]!r}")
+    key = plain(name)
+    if key not in names:
+        close = difflib.get_close_matches(key, names, n=1)
         hint = f"; did you mean {close[0]}?" if close else "."
-        raise UsageError(
-            f"{type(model).__name__} has no property {told or repr(told)}{hint} It has: {', '.join(known)}"
-        )
-    return told
+        raise UsageError(f"{type(model).__name__} has no property {key or repr(key)}{hint} It has: {', '.join(names)}")
+    return key

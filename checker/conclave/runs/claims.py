@@ -1,4 +1,4 @@
-"""What is claimed of every election, and which of that a model does not claim."""
+"""The standard election properties, and which of them a model claims."""
 
 from __future__ import annotations
 
@@ -12,69 +12,67 @@ from conclave.language.model import Model, nearest
 from conclave.language.properties import Property, TemporalProperty, properties_in, temporal_in
 
 
-def claims_about_elections(of: type[Model]) -> tuple[list[Property], list[TemporalProperty]]:
-    """What is claimed of every election, if the model is one."""
-    if not issubclass(of, Election):
+def claims_about_elections(cls: type[Model]) -> tuple[list[Property], list[TemporalProperty]]:
+    """Return the standard state and temporal properties; none if the model is not an election."""
+    if not issubclass(cls, Election):
         return [], []
     from conclave.specs import election
 
     return properties_in(election), temporal_in(election)
 
 
-def names_of_claims(of: type[Model]) -> list[str]:
-    """The names of what is claimed of every election, if the model is one."""
-    states, temporal = claims_about_elections(of)
-    return [*(one.name for one in states), *(one.name for one in temporal)]
+def names_of_claims(cls: type[Model]) -> list[str]:
+    states, temporal = claims_about_elections(cls)
+    return [*(prop.name for prop in states), *(prop.name for prop in temporal)]
 
 
-def not_applicable(of: type[Model]) -> dict[str, str]:
-    """What cannot be asked of an election since it does not say whom nodes follow, each with that reason."""
-    if not issubclass(of, Election) or of.leader_of is not Election.leader_of:
+def not_applicable(cls: type[Model]) -> dict[str, str]:
+    """Return the properties that need ``leader_of``, each with that reason, if the election does not define it."""
+    if not issubclass(cls, Election) or cls.leader_of is not Election.leader_of:
         return {}
     from conclave.specs.election import ABOUT_FOLLOWERS
 
     return dict.fromkeys(ABOUT_FOLLOWERS, "the model has no leader_of(i), which says whom a node follows")
 
 
-def not_claimed(of: type[Model]) -> list[str]:
-    """What is claimed of other elections, but not of this one; ``ModelMistake`` where it claims what there is not."""
-    if not issubclass(of, Election):
+def not_claimed(cls: type[Model]) -> list[str]:
+    """Return the standard properties that ``cls`` does not claim; raise ``ModelMistake`` for invalid ``claims``."""
+    if not issubclass(cls, Election):
         return []
-    known = names_of_claims(of)
-    names: Any = of.claims.names if isinstance(of.claims, AllBut) else of.claims
+    standard = names_of_claims(cls)
+    names: Any = cls.claims.names if isinstance(cls.claims, AllBut) else cls.claims
     if not isinstance(names, tuple | list) or not all(isinstance(name, str) for name in names):
         remedy = 'write claims = ("uniqueness", "agreement") or all_but("termination"); give anything else another name'
-        raise ModelMistake("claims is a tuple of the claims that the model makes", remedy, _place(of))
-    named = [plain(name) for name in names]
-    for name in named:
-        if name not in known:
+        raise ModelMistake("claims is a tuple of the claims that the model makes", remedy, _place(cls))
+    listed = [plain(name) for name in names]
+    for name in listed:
+        if name not in standard:
             raise ModelMistake(
-                f"there is no claim {name or repr(name)}{nearest(name, known)}",
-                f"claimed of elections is: {', '.join(known)}; properties of the model itself are asked anyway",
-                _place(of),
+                f"there is no claim {name or repr(name)}{nearest(name, standard)}",
+                f"claimed of elections is: {', '.join(standard)}; properties of the model itself are asked anyway",
+                _place(cls),
             )
-    lacking = not_applicable(of)
-    return [name for name in known if (name in named) is isinstance(of.claims, AllBut) or name in lacking]
+    inapplicable = not_applicable(cls)
+    return [name for name in standard if (name in listed) is isinstance(cls.claims, AllBut) or name in inapplicable]
 
 
 def plain(name: str) -> str:
-    """The name of a property as it is told: its words may be joined by signs."""
     return name.replace("_", " ").replace("-", " ")
 
 
-def _place(of: type[Model]) -> Position | None:
-    """Where the class that says what is claimed does so, as far as its source can be read."""
-    said = next(base for base in of.__mro__ if "claims" in vars(base))
+def _place(cls: type[Model]) -> Position | None:
+    """Return the position of the assignment to ``claims``, if the source is available."""
+    owner = next(base for base in cls.__mro__ if "claims" in vars(base))
     try:
-        lines, first = inspect.getsourcelines(said)
-        file = inspect.getsourcefile(said)
+        lines, first = inspect.getsourcelines(owner)
+        file = inspect.getsourcefile(owner)
     except (OSError, TypeError):
         return None
-    places = [(line.index("claims"), number) for number, line in enumerate(lines, first) if _SAYS.match(line)]
-    if not file or not places:
+    matches = [(line.index("claims"), number) for number, line in enumerate(lines, first) if _SAYS.match(line)]
+    if not file or not matches:
         return None
-    margin = min(places)[0]  # further in, it is a local name of a method
-    return Position(file, max(number for column, number in places if column == margin), margin + 1)
+    margin = min(matches)[0]  # Deeper matches are locals of methods.
+    return Position(file, max(number for column, number in matches if column == margin), margin + 1)
 
 
 _SAYS = re.compile(r"\s+claims\s*(:[^=]+)?=")

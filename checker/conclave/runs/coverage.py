@@ -1,4 +1,4 @@
-"""Lines of the author's rules that no reachable step ran."""
+"""Coverage: the lines of a model's rules that no reachable step executes."""
 
 from __future__ import annotations
 
@@ -23,11 +23,10 @@ class UnreachedLines:
 
 
 def coverage_note(unreached: Sequence[UnreachedLines]) -> str:
-    """The note that names the lines: ``lines that no reachable step ran: vote.py:27, 29-31``."""
-    places = []
+    spans = []
     for file, ranges in groupby(unreached[:_MOST_SHOWN], key=lambda lines: lines.file):
         for index, lines in enumerate(ranges):
             start = str(lines.first) if index else place_words(Position(file, lines.first, 1))
-            places.append(start if lines.first == lines.last else f"{start}-{lines.last}")
+            spans.append(start if lines.first == lines.last else f"{start}-{lines.last}")
     more = f" and {len(unreached) - _MOST_SHOWN} more (see --json)" if len(unreached) > _MOST_SHOWN else ""
-    return f"lines that no reachable step ran, and so not checked: {', '.join(places)}{more}"
+    return f"lines that no reachable step ran, and so not checked: {', '.join(spans)}{more}"

@@ -1,8 +1,8 @@
-"""The horizon: states in which a bound of the model cuts runs short that the algorithm would go on with.
+"""The horizon: the states in which a model bound cuts off a step that the algorithm could take.
 
-The compiled model has a rule more there, ``HORIZON``, whose step leads back to the same state. So such a state is
-neither at rest nor stuck, and how many there are is counted as for any rule. Where only faults lead beyond a bound, the
-state is at rest all the same: there it is ``HORIZON_BY_FAULT``. No run that is reported takes such a step.
+The compiled model has an extra self-loop rule there, ``HORIZON``. Such states are thus neither quiescent nor terminal,
+and are counted like those of any rule. If only faults are cut off, the state remains quiescent, and the rule is
+``HORIZON_BY_FAULT``. Reported runs never contain these steps.
 """
 
 from __future__ import annotations
@@ -35,8 +35,7 @@ HORIZONS = (HORIZON, HORIZON_BY_FAULT)
 
 
 def at_horizon(model: Any) -> bool:
-    """Whether a step leads out of the present state of a model to where the model does not go."""
     state = model.dump()
-    found = Interpreter(model).is_at_horizon(state)
+    is_cut_off = Interpreter(model).is_at_horizon(state)
     model.load(state)
-    return found
+    return is_cut_off

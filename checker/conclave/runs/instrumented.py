@@ -1,7 +1,7 @@
-"""The author's functions as the interpreter runs them: the same Python, with what the language adds to it.
+"""Rewrites a model's functions for the interpreter, where the language differs from plain Python.
 
-A ``while`` loop has a limit, ``print`` and logging are silent, and a name through which a function changes something is
-live (see ``values.live``). Most functions need none of that, and run as they are.
+``while`` loops get an iteration limit, ``print`` and logging are silenced, and a name through which a function mutates
+state becomes a live view (see ``values.make_live``). Most functions need none of this and run unchanged.
 """
 
 from __future__ import annotations
@@ -31,40 +31,38 @@ from conclave.language.values import live
 
 _AS_IT_IS = nullcontext()
 _HOOKS = "%hooks"
-"""The constant that stands for ``_Hooks`` until the code is compiled."""
+"""Placeholder constant that is replaced by ``_Hooks`` after compilation."""
 
 
 class _Hooks:
-    """What instrumented code calls."""
-
     live = staticmethod(live)
 
     @staticmethod
-    def print(*values: Any, **named: Any) -> None: ...
+    def print(*values: Any, **keywords: Any) -> None: ...
 
     @staticmethod
-    def turn(done: int) -> int:
-        if done == MOST_WHILE_TURNS:
+    def turn(count: int) -> int:
+        if count == MOST_WHILE_TURNS:
             raise ModelFault(TOO_MANY_TURNS)
-        return done + 1
+        return count + 1
 
 
 @dataclass(frozen=True)
 class Instrumentation:
-    """Other code for some functions, and whether any of those around them may write to a log."""
+    """Replacement code for some functions, and whether any function of the model may log."""
 
     codes: dict[FunctionType, CodeType]
     may_log: bool = False
 
     def applied(self) -> AbstractContextManager[None]:
-        """While the block runs, the functions have that code."""
+        """Return a context in which the functions have the replacement code."""
         return self._applied() if self.codes or self.may_log else _AS_IT_IS
 
     @contextmanager
     def _applied(self) -> Iterator[None]:
         logging = sys.modules.get("logging") if self.may_log else None
         with CODE_LOCK:
-            before = [function.__code__ for function in self.codes]
+            originals = [function.__code__ for function in self.codes]
             level = None if logging is None else logging.root.manager.disable
             try:
                 for function, code in self.codes.items():
@@ -73,39 +71,39 @@ class Instrumentation:
                     logging.disable()
                 yield
             finally:
-                for function, code in zip(self.codes, before, strict=True):
+                for function, code in zip(self.codes, originals, strict=True):
                     function.__code__ = code
                 if logging is not None:
                     logging.disable(level)
 
     def without_assertions(self, functions: Iterable[FunctionType]) -> Instrumentation:
-        """The same, with some functions that lack their assertions. ``assert False`` stays: nobody gets there."""
-        return Instrumentation(self.codes | {one: _compiled(one, False, False) for one in functions}, self.may_log)
+        """Return a copy that also strips the assertions of ``functions``, except for ``assert False``."""
+        return Instrumentation(self.codes | {f: _compiled(f, False, False) for f in functions}, self.may_log)
 
 
-def instrumentation(model: type[Model], more: FunctionType | None = None) -> Instrumentation:
-    """What the functions of a model need, and those around one ``more``, such as a property."""
+def instrumentation(model: type[Model], extra: FunctionType | None = None) -> Instrumentation:
+    """Return the instrumentation for a model's functions, and for an ``extra`` one such as a property."""
     cls: Any = model
-    if more is not None and _adds_nothing(more, model):
-        more = None
-    return _instrumentation(cls, more)
+    if extra is not None and _adds_nothing(extra, model):
+        extra = None
+    return _instrumentation(cls, extra)
 
 
 def _adds_nothing(function: FunctionType, model: type[Model]) -> bool:
-    """Whether a function is a method of the model, or a property that all elections share."""
+    """Return whether a function is a method of the model, or a standard election property."""
     is_shared = is_environment(function.__code__.co_filename) and function.__closure__ is None
     return is_shared or any(vars(base).get(function.__name__) is function for base in model.__mro__)
 
 
 @lru_cache(maxsize=256)
-def _instrumentation(model: type[Model], more: FunctionType | None) -> Instrumentation:
-    if more is None and str(getattr(sys.modules.get(model.__module__), "__file__", "")).startswith(SHIPPED):
+def _instrumentation(model: type[Model], extra: FunctionType | None) -> Instrumentation:
+    if extra is None and str(getattr(sys.modules.get(model.__module__), "__file__", "")).startswith(SHIPPED):
         return Instrumentation({})
     codes, may_log = {}, False
-    for function, is_method in functions_around(model, more).items():
+    for function, is_method in functions_around(model, extra).items():
         file = function.__code__.co_filename
-        if not file.startswith(SHIPPED) and not is_environment(file):  # these need nothing, and start-up counts
-            with suppress(ModelMistake):  # the compiler tells of that, if the function is used
+        if not file.startswith(SHIPPED) and not is_environment(file):  # Skipping these saves start-up time.
+            with suppress(ModelMistake):  # The compiler reports it if the function is used.
                 source = source_of(function)
                 may_log |= any(isinstance(node, ast.Attribute) and node.attr in LOG_LEVELS for node in source.nodes)
                 if _changed(source, is_method) or any(map(_is_changed, source.nodes)):
@@ -113,32 +111,32 @@ def _instrumentation(model: type[Model], more: FunctionType | None) -> Instrumen
     return Instrumentation(codes, may_log)
 
 
-def functions_around(model: type[Model], more: FunctionType | None = None) -> dict[FunctionType, bool]:
-    """The author's functions that the methods of a model may call, each with whether it is such a method."""
-    found = {one: True for cls in model.__mro__ for one in _functions_in(vars(cls).values(), methods=True)}
-    waiting = [
-        *found,
-        *(one for cls in model.__mro__ for one in _functions_in(vars(cls).values())),
-        *([more] if more else []),
+def functions_around(model: type[Model], extra: FunctionType | None = None) -> dict[FunctionType, bool]:
+    """Map each user function that the model's methods may call to whether it is itself such a method."""
+    methods = {method: True for cls in model.__mro__ for method in _functions_in(vars(cls).values(), methods=True)}
+    worklist = [
+        *methods,
+        *(callee for cls in model.__mro__ for callee in _functions_in(vars(cls).values())),
+        *([extra] if extra else []),
     ]
     seen: dict[FunctionType, bool] = {}
-    for function in waiting:  # which grows meanwhile
+    for function in worklist:  # The list grows during the loop.
         if function in seen or is_foreign(function, model):
             continue
-        seen[function] = function in found
+        seen[function] = function in methods
         names = set(names_in(function.__code__))
         cells = []
         for cell in function.__closure__ or ():
-            with suppress(ValueError):  # it is empty
+            with suppress(ValueError):  # empty cell
                 cells.append(cell.cell_contents)
         for value in [*cells, *(function.__globals__[name] for name in names if name in function.__globals__)]:
             is_module = isinstance(value, ModuleType)
-            waiting += _functions_in([vars(value).get(name) for name in names] if is_module else [value])
+            worklist += _functions_in([vars(value).get(name) for name in names] if is_module else [value])
     return seen
 
 
 def _functions_in(values: Iterable[Any], methods: bool = False) -> Iterator[FunctionType]:
-    """The functions among some values, and in the classes among them. methods: only those that get ``self``."""
+    """Yield the functions among ``values`` and in their data classes; with ``methods``, only instance methods."""
     for value in values:
         if isinstance(value, staticmethod | classmethod) and not methods:
             value = value.__func__
@@ -149,24 +147,24 @@ def _functions_in(values: Iterable[Any], methods: bool = False) -> Iterator[Func
             yield value
         elif isinstance(value, type) and not methods and (is_record_class(value) or issubclass(value, Enum)):
             yield from _functions_in(
-                one for base in value.__mro__ for one in vars(base).values() if not isinstance(one, type)
+                member for base in value.__mro__ for member in vars(base).values() if not isinstance(member, type)
             )
 
 
-def function_that_failed(problem: AssertionError, model: type[Model]) -> FunctionType | None:
-    """The author's function in which an assertion has failed, be it in an inner one."""
-    trace = problem.__traceback__
-    while trace is not None and trace.tb_next is not None:
-        trace = trace.tb_next
-    for function in functions_around(model) if trace is not None else ():
-        assert trace is not None
-        if function.__code__.co_filename == trace.tb_frame.f_code.co_filename:
+def function_that_failed(error: AssertionError, model: type[Model]) -> FunctionType | None:
+    """Return the user function that contains the failed assertion, possibly in a nested function."""
+    traceback = error.__traceback__
+    while traceback is not None and traceback.tb_next is not None:
+        traceback = traceback.tb_next
+    for function in functions_around(model) if traceback is not None else ():
+        assert traceback is not None
+        if function.__code__.co_filename == traceback.tb_frame.f_code.co_filename:
             with suppress(ModelMistake):
                 nodes = source_of(function).nodes
                 if any(
-                    _may_fail(one) and one.lineno <= trace.tb_lineno <= (one.end_lineno or 0)
-                    for one in nodes
-                    if isinstance(one, ast.Assert)
+                    _may_fail(node) and node.lineno <= traceback.tb_lineno <= (node.end_lineno or 0)
+                    for node in nodes
+                    if isinstance(node, ast.Assert)
                 ):
                     return function
     return None
@@ -186,24 +184,22 @@ def _may_fail(node: ast.Assert) -> bool:
 
 @lru_cache(maxsize=1024)
 def _compiled(function: FunctionType, is_method: bool, keeps_assertions: bool) -> CodeType:
-    source, own = source_of(function), function.__code__
-    is_python = "print" not in (*source.local_names, *own.co_freevars, *function.__globals__)
-    tree = _Rewriting(_changed(source, is_method), is_python, keeps_assertions).visit(copy.deepcopy(source.tree))
-    around = ast.parse(f"def around({', '.join(own.co_freevars)}): pass")
-    assert isinstance(around.body[0], ast.FunctionDef)
+    source, original = source_of(function), function.__code__
+    is_builtin_print = "print" not in (*source.local_names, *original.co_freevars, *function.__globals__)
+    tree = _Rewriting(_changed(source, is_method), is_builtin_print, keeps_assertions).visit(copy.deepcopy(source.tree))
+    wrapper = ast.parse(f"def around({', '.join(original.co_freevars)}): pass")
+    assert isinstance(wrapper.body[0], ast.FunctionDef)
     if isinstance(tree, ast.FunctionDef):
-        tree.name = "%function"  # so that its own name is no free variable
-    around.body[0].body = [tree if isinstance(tree, ast.stmt) else ast.Expr(tree)]
-    code = compile(ast.fix_missing_locations(around), source.file, "exec", dont_inherit=True)
+        tree.name = "%function"  # Otherwise its own name would become a free variable.
+    wrapper.body[0].body = [tree if isinstance(tree, ast.stmt) else ast.Expr(tree)]
+    code = compile(ast.fix_missing_locations(wrapper), source.file, "exec", dont_inherit=True)
     for _ in range(2):
-        code = [one for one in code.co_consts if isinstance(one, CodeType)][-1]
-    return _hooked(code).replace(co_name=own.co_name, co_qualname=own.co_qualname)
+        code = [const for const in code.co_consts if isinstance(const, CodeType)][-1]
+    return _hooked(code).replace(co_name=original.co_name, co_qualname=original.co_qualname)
 
 
 def _hooked(code: CodeType) -> CodeType:
-    constants = (
-        _hooked(one) if isinstance(one, CodeType) else _Hooks if one == _HOOKS else one for one in code.co_consts
-    )
+    constants = (_hooked(c) if isinstance(c, CodeType) else _Hooks if c == _HOOKS else c for c in code.co_consts)
     return code.replace(co_consts=tuple(constants))
 
 
@@ -241,9 +237,9 @@ class _Rewriting(ast.NodeTransformer):
     def visit_While(self, node: ast.While) -> list[ast.stmt]:
         self.generic_visit(node)
         name = f"%turns{node.lineno}"
-        turn = ast.Call(_hook("turn"), [ast.Name(name, ast.Load())], [])
+        bump = ast.Call(_hook("turn"), [ast.Name(name, ast.Load())], [])
         start, count = (
-            ast.copy_location(ast.Assign([ast.Name(name, ast.Store())], one), node) for one in (ast.Constant(0), turn)
+            ast.copy_location(ast.Assign([ast.Name(name, ast.Store())], rhs), node) for rhs in (ast.Constant(0), bump)
         )
         node.body.insert(0, count)
         return [start, node]

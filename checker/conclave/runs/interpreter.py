@@ -1,6 +1,6 @@
-"""The reference semantics: a model's own Python methods, run on one state at a time.
+"""The reference semantics: executes a model's own Python methods on one state at a time.
 
-Slow and obviously right. Every other back end is tested against it, and every trace is replayed through it.
+It favors simplicity over speed. Every other back end is tested against it, and every trace is replayed through it.
 """
 
 from __future__ import annotations
@@ -26,7 +26,7 @@ from conclave.runs.instrumented import Instrumentation, function_that_failed, in
 
 @dataclass(frozen=True)
 class Message:
-    """A message that a step sent: on which network, by whom, to whom, and what; ``vanished`` if the target was down."""
+    """A sent message. ``vanished`` means that it was dropped at once because the target was down."""
 
     network: str
     source: Plain
@@ -37,7 +37,7 @@ class Message:
 
 @dataclass(frozen=True)
 class StepOutcome:
-    """What became of a step: the next state, or the fault of the model that it ran into."""
+    """The result of an enabled step: a successor state or a model error."""
 
     step: Step
     state: State | None
@@ -46,24 +46,23 @@ class StepOutcome:
 
 
 class Interpreter:
-    """Runs the rules of a model whose parameters are bound. It changes the model's current state as it goes."""
+    """Executes the rules of a bound model. Its methods overwrite the model's current state."""
 
     def __init__(self, model: Model, keeps_frames: bool = False) -> None:
-        """keeps_frames: the obstacle of a disabled step has its traceback, which costs time."""
+        """With ``keeps_frames``, the exception of a disabled step keeps its traceback, which is slower."""
         self.model, self._keeps_frames = model, keeps_frames
         self._code = instrumentation(type(model))
         self._rules = {rule.name: rule for rule in model.rules}
         self._choices: dict[str, list[Step]] = {}
-        """By rule, a step for each choice of its own parameters."""
+        """For each rule, one step per choice of its declared parameters."""
 
     def initial_states(self) -> Iterator[State]:
-        """Every initial state, in order."""
         return self.model.initial_states()
 
     def steps(self, state: State, rules: Sequence[Rule] | None = None) -> Iterator[Step]:
-        """Every step that might be possible in ``state``, in the order of their labels; or only those of some rules.
+        """Yield the candidate steps of ``state``, enabled or not, in label order; optionally only those of ``rules``.
 
-        Rules come as declared; then receiver, sender, parameters and message ascend, in this order.
+        The order is by rule declaration, then receiver, sender, parameters and message.
         """
         for rule in self.model.rules if rules is None else rules:
             choices = self._choices.get(rule.name)
@@ -79,12 +78,12 @@ class Interpreter:
                         yield Step(rule.name, (*ends, message, *chosen.arguments))
 
     def outcomes(self, state: State) -> list[StepOutcome]:
-        """The outcome of every step that is enabled in ``state``, in the order of ``steps``."""
-        found = (self.perform(state, step) for step in self.steps(state))
-        return [outcome for outcome in found if outcome is not None]
+        """Return the outcome of every enabled step, in the order of ``steps``."""
+        outcomes = (self.perform(state, step) for step in self.steps(state))
+        return [outcome for outcome in outcomes if outcome is not None]
 
     def perform(self, state: State, step: Step) -> StepOutcome | None:
-        """The outcome of ``step``, or None where it is not enabled. Raises ``KeyError`` for an unknown rule."""
+        """Return the outcome of ``step``, or None if it is disabled. Raise ``KeyError`` for an unknown rule."""
         rule = self._rules[step.rule]
         model = self.model
         if rule.timing is Timing.TICK and self._holds_time(state):
@@ -97,7 +96,7 @@ class Interpreter:
         return StepOutcome(step, lowest_form(model), None, tuple(Message(*message) for message in model._sent))
 
     def possible(self, state: State) -> list[Step]:
-        """Every step that is possible in ``state``, be it one that goes wrong or beyond the horizon."""
+        """Return the enabled steps, including those that fail or are cut off by a bound."""
         return [step for step in self.steps(state) if self._is_possible(state, step)]
 
     def _is_possible(self, state: State, step: Step) -> bool:
@@ -106,56 +105,55 @@ class Interpreter:
         return type(self.obstacle(state, step)) is not Disabled
 
     def beyond(self, state: State) -> list[Step]:
-        """Every step that leads out of ``state`` to where the model does not go (see ``within``)."""
         return [step for step in self.steps(state) if isinstance(self.obstacle(state, step), Beyond)]
 
     def is_at_horizon(self, state: State) -> bool:
-        """Whether some step leads out of ``state`` to where the model does not go (see ``within``)."""
         return any(isinstance(self.obstacle(state, step), Beyond) for step in self.steps(state))
 
     def _holds_time(self, state: State) -> bool:
-        """Whether a step is possible that time does not overtake, be it one that goes wrong or beyond the horizon."""
+        """Return whether a prompt step is enabled, even one that fails or is cut off."""
         prompt = [rule for rule in self.model.rules if rule.timing is Timing.PROMPT]
         return any(type(self.obstacle(state, step)) is not Disabled for step in self.steps(state, prompt))
 
     def obstacle(self, state: State, step: Step) -> Exception | None:
-        """Why a step cannot be taken: a condition, the horizon, or a fault; the model is left as it is after the step.
+        """Execute a step and return what stops it: a false guard, a bound, or a model error; None if it succeeds.
 
-        Conditions count wherever they stand: also behind a bound that the step passes, or an assertion that fails.
+        A false guard takes precedence even if it follows an exceeded bound or a failed assertion. The model is left in
+        the state that the step produced.
         """
-        found, end = self._attempt(state, step, self._code)
-        if isinstance(end, AssertionError) and self._is_disabled_later(state, step, end):
+        first, last = self._attempt(state, step, self._code)
+        if isinstance(last, AssertionError) and self._is_disabled_later(state, step, last):
             return Disabled()
-        return end if isinstance(end, Disabled) else found
+        return last if isinstance(last, Disabled) else first
 
     def _attempt(self, state: State, step: Step, code: Instrumentation) -> tuple[Exception | None, Exception | None]:
-        """The first thing that is wrong with a step, and what it ends in."""
+        """Execute a step, and return its first problem and the exception that ended it."""
         self.model.load(state)
         self.model._sent.clear()
-        end: Exception | None = None
-        with Passed() as passed, code.applied():
+        last: Exception | None = None
+        with Passed() as limits, code.applied():
             try:
                 self._execute(self._rules[step.rule], step)
-            except Disabled as obstacle:  # as most are: with its frames, each would be left to the garbage collector
-                end = obstacle if self._keeps_frames else obstacle.with_traceback(None)
+            except Disabled as obstacle:  # The common case. Its frames would burden the garbage collector.
+                last = obstacle if self._keeps_frames else obstacle.with_traceback(None)
             except Exception as obstacle:
-                end = obstacle
-            return passed.fault or (Beyond() if passed.is_beyond else end), end
+                last = obstacle
+            return limits.fault or (Beyond() if limits.is_beyond else last), last
 
     def _is_disabled_later(self, state: State, step: Step, failed: AssertionError) -> bool:
-        """Whether a condition disables a step behind assertions that fail."""
-        found: Exception | None = failed
-        without: list[FunctionType] = []
-        while isinstance(found, AssertionError):
-            function = function_that_failed(found, type(self.model))
-            if function is None or function in without:
+        """Return whether a guard would disable the step if the failing assertions were skipped."""
+        error: Exception | None = failed
+        stripped: list[FunctionType] = []
+        while isinstance(error, AssertionError):
+            function = function_that_failed(error, type(self.model))
+            if function is None or function in stripped:
                 return False
-            without.append(function)
-            _, found = self._attempt(state, step, self._code.without_assertions(without))
-        return isinstance(found, Disabled)
+            stripped.append(function)
+            _, error = self._attempt(state, step, self._code.without_assertions(stripped))
+        return isinstance(error, Disabled)
 
     def evaluate(self, predicate: Callable[[Any], Any], state: State) -> Any:
-        """The value of a predicate over the model in ``state``; raises ``ModelFault`` where it cannot be told."""
+        """Evaluate a predicate of the model in ``state``; raise ``ModelFault`` if that fails."""
         self.model.load(state)
         code = self._code
         if isinstance(predicate, FunctionType) and not is_tool(predicate.__code__.co_filename):
@@ -163,11 +161,11 @@ class Interpreter:
         try:
             with code.applied():
                 return predicate(self.model)
-        except Exception as problem:
-            raise fault_of(problem) from None
+        except Exception as error:
+            raise fault_of(error) from None
 
     def _arriving(self, rule: Rule, state: State) -> Iterator[tuple[tuple[Argument, Argument], list[Argument]]]:
-        """For each link that holds something: its ends, and the messages that may arrive next."""
+        """Yield the endpoints of each non-empty link, and the messages that can arrive next."""
         assert rule.network is not None
         links = self.model.networks[rule.network]
         values = state[list(self.model.variables).index(rule.network)]
@@ -178,9 +176,9 @@ class Interpreter:
                 continue
             for s, source in enumerate(nodes):
                 if queue := values[s][t]:
-                    arriving = queue[:1] if links.order is Order.FIFO else sorted(set(queue), key=links.carries.pack)
+                    deliverable = queue[:1] if links.order is Order.FIFO else sorted(set(queue), key=links.carries.pack)
                     ends = (Argument(target_name, links.node, target), Argument(source_name, links.node, source))
-                    yield ends, [Argument(message_name, links.carries, message) for message in arriving]
+                    yield ends, [Argument(message_name, links.carries, message) for message in deliverable]
 
     def _execute(self, rule: Rule, step: Step) -> None:
         model = self.model
@@ -204,21 +202,20 @@ class Interpreter:
         if rule.acts and rule.actor is not None and _stands_still(model, arguments[rule.actor], rule.may_hang):
             raise Disabled
         assert rule.function is not None
-        lifted = [lift(argument.type, argument.value) for argument in step.arguments]
+        values = [lift(argument.type, argument.value) for argument in step.arguments]
         if rule.counter is None:
-            rule.function(model, *lifted)
+            rule.function(model, *values)
             return
-        left = getattr(model, rule.counter)
-        if left == 0:
+        budget = getattr(model, rule.counter)
+        if budget == 0:
             raise Disabled
-        rule.function(model, *lifted)
-        setattr(model, rule.counter, min(getattr(model, rule.counter), left - 1))
+        rule.function(model, *values)
+        setattr(model, rule.counter, min(getattr(model, rule.counter), budget - 1))
 
     def _disturb(self, rule: Rule, view: Any, links: Any, message: Plain) -> None:
-        """A link loses or doubles a message by itself."""
-        most, left = (links.losses, "losses") if rule.action is Action.LOSE else (links.duplicates, "duplicates")
-        if most > 0:
-            name = f"{rule.network}_{left}_left"
+        budget, fault = (links.losses, "losses") if rule.action is Action.LOSE else (links.duplicates, "duplicates")
+        if budget > 0:
+            name = f"{rule.network}_{fault}_left"
             remaining = getattr(self.model, name)
             if remaining == 0:
                 raise Disabled
@@ -235,7 +232,7 @@ class Interpreter:
 
 
 def _stands_still(model: Any, node: Plain, may_hang: bool) -> bool:
-    """Whether a node takes no step though it is up: ``is_paused`` and ``is_hung`` where the model says who does."""
+    """Return whether a live node is paused, or hung for this kind of step, in a model that defines these."""
     if hasattr(type(model), "is_paused") and model.is_paused(node):
         return True
     return may_hang and hasattr(type(model), "is_hung") and bool(model.is_hung(node))
@@ -248,23 +245,23 @@ def _take(view: Any, links: Any, message: Plain) -> None:
     view.place().write(view.plain[:k] + view.plain[k + 1 :])
 
 
-def fault_of(problem: Exception) -> ModelFault:
-    """The fault of the model that an exception out of its own code amounts to, with the author's line.
+def fault_of(error: Exception) -> ModelFault:
+    """Convert an exception from the model's code to a model error with a source position.
 
-    A ``ModelMistake`` is raised anew: it is no finding about a run.
+    A ``ModelMistake`` is re-raised, since it means an invalid model rather than an error in a run.
     """
-    if isinstance(problem, ModelMistake):
-        raise problem
-    if isinstance(problem, ModelFault) and problem.position is not None:
-        return problem
-    place = place_in(problem)
-    if isinstance(problem, ModelFault):
-        return problem.at(place)
-    if isinstance(problem, AssertionError):
-        words = str(problem).partition("\n")[0]  # pytest adds lines of its own
-        return ModelFault(f"an assertion fails: {words}" if words else "an assertion fails", place)
-    words = {
+    if isinstance(error, ModelMistake):
+        raise error
+    if isinstance(error, ModelFault) and error.position is not None:
+        return error
+    position = place_in(error)
+    if isinstance(error, ModelFault):
+        return error.at(position)
+    if isinstance(error, AssertionError):
+        message = str(error).partition("\n")[0]  # pytest adds lines of its own
+        return ModelFault(f"an assertion fails: {message}" if message else "an assertion fails", position)
+    message = {
         ZeroDivisionError: "division by zero",
         RecursionError: "endless recursion",
-    }.get(type(problem), f"{type(problem).__name__}: {problem}")
-    return ModelFault(words, place)
+    }.get(type(error), f"{type(error).__name__}: {error}")
+    return ModelFault(message, position)

@@ -1,4 +1,4 @@
-"""How much memory a search may take: what the user says, or most of what is free."""
+"""The memory limit of a search: given by the user, or a share of the free memory."""
 
 from __future__ import annotations
 
@@ -14,14 +14,14 @@ from conclave.base.errors import UsageError
 
 _UNITS = {"": 1 << 20, "k": 1 << 10, "m": 1 << 20, "g": 1 << 30, "t": 1 << 40}
 _MOST = 1 << 46
-"""Bytes: more than that cannot even be reserved."""
+"""More than this cannot even be reserved."""
 _LEAST = 64 << 20
 _SHARE = 0.8
-"""The part of the free memory that a search takes unless told otherwise."""
+"""Fraction of the free memory that a search uses by default."""
 
 
 def parse_memory(text: str) -> int:
-    """Bytes from ``500M``, ``2G``, ``1.5GiB``, or a bare number of mebibytes; raises ``UsageError`` otherwise."""
+    """Parse ``500M``, ``2G``, ``1.5GiB`` or a bare number of mebibytes to bytes, or raise ``UsageError``."""
     match = isinstance(text, str) and re.fullmatch(r"(\d+(?:\.\d+)?)\s*([kmgt]?)(?:i?b)?", text.strip().lower())
     if not match or float(match[1]) <= 0:
         raise UsageError(f"--memory takes a size such as 500M or 2G, not {text}")
@@ -29,43 +29,42 @@ def parse_memory(text: str) -> int:
 
 
 def default_memory() -> int:
-    """Bytes: most of what is free now, within the limits of a container and of the process."""
-    most = max(_LEAST, int(free_memory() * _SHARE))
-    return min(most, searchable_memory() or most)
+    """Return the default limit in bytes, respecting container and process limits."""
+    limit = max(_LEAST, int(free_memory() * _SHARE))
+    return min(limit, searchable_memory() or limit)
 
 
 def more_memory() -> str:
-    """What lets a search have more."""
     if searchable_memory() is None:
         return "give more with --memory"
     return "allow more address space (ulimit -v)"
 
 
-# What is free: in the machine, in the control groups of this process, and within its own limits.
+# Free memory: of the machine, of this process's control groups, and under its resource limits.
 
 _SEVERAL = 16
-"""Address space that a search takes for each byte of its limit: it reserves room for what might be needed."""
+"""Bytes of address space that a search reserves per byte of its limit."""
 
 _GROUP_FILES = (
     ("memory.max", "memory.current", "inactive_file"),
     ("memory.limit_in_bytes", "memory.usage_in_bytes", "total_inactive_file"),
 )
-"""Of a control group, version 2 and 1: its limit, what it uses with the groups within, and the cache among that."""
+"""For cgroups v2 and v1: the limit file, the usage file (with subgroups), and the key of the page cache."""
 
 
 def free_memory(root: Path = Path("/")) -> int:
-    """Bytes that are free. root: where ``proc`` and ``sys`` are."""
+    """Return the free memory in bytes. ``root`` is the directory that contains ``proc`` and ``sys``."""
     return max(0, min([_free_in_machine(root), *_free_in_groups(root)]))
 
 
 def searchable_memory() -> int | None:
-    """The highest limit of a search that the address space of this process has room for; None for any."""
-    left = []
+    """Return the largest search limit that fits into this process's address space; None if that is unlimited."""
+    headroom = []
     for limit, used in ((resource.RLIMIT_AS, "VmSize"), (resource.RLIMIT_DATA, "VmData")):
-        most, _ = resource.getrlimit(limit)
-        if most != resource.RLIM_INFINITY:
-            left.append(max(0, most - _in_table(Path("/proc/self/status"), used)))
-    return min(left) // _SEVERAL if left else None
+        soft_limit, _ = resource.getrlimit(limit)
+        if soft_limit != resource.RLIM_INFINITY:
+            headroom.append(max(0, soft_limit - _in_table(Path("/proc/self/status"), used)))
+    return min(headroom) // _SEVERAL if headroom else None
 
 
 def _free_in_machine(root: Path) -> int:
@@ -78,17 +77,17 @@ def _free_in_machine(root: Path) -> int:
 
 
 def _free_in_groups(root: Path) -> Iterator[int]:
-    """What is free in each control group that this process is in, and in those around it."""
+    """Yield the free bytes of each control group of this process, including their ancestors."""
     for group in control_groups("memory", root):
         for limit, usage, cached in _GROUP_FILES:
-            with suppress(OSError, ValueError):  # there is no such group, or no limit
-                most = int((group / limit).read_text())
-                cache = _in_table(group / "memory.stat", cached, unit=1)  # given up when memory is short
-                yield most - max(0, int((group / usage).read_text()) - cache)
+            with suppress(OSError, ValueError):  # No such group, or no limit.
+                max_bytes = int((group / limit).read_text())
+                cache = _in_table(group / "memory.stat", cached, unit=1)  # reclaimable
+                yield max_bytes - max(0, int((group / usage).read_text()) - cache)
 
 
 def _in_table(path: Path, name: str, unit: int = 1 << 10) -> int:
-    """The number behind a name in a file that has one a line; 0 for none."""
+    """Read a value from a file of "name number" lines, such as ``/proc/meminfo``; 0 if it is missing."""
     with suppress(OSError, ValueError):
         for line in path.read_text().splitlines():
             if line.replace(":", " ").split()[:1] == [name]:

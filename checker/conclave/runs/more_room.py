@@ -1,4 +1,4 @@
-"""A model with wider bounds, in which the interpreter goes on from states at the horizon."""
+"""A copy of a model with wider bounds, in which the interpreter can continue from states on the horizon."""
 
 from __future__ import annotations
 
@@ -20,13 +20,13 @@ from conclave.runs.interpreter import Interpreter
 from conclave.runs.real_numbers import that_counts_on
 
 MORE = (4, 2, 1)
-"""By how much parameters are raised: the first of these that the model accepts."""
+"""Amounts by which to raise the bounding parameters. The first that the model accepts is used."""
 
 
 class MoreRoom:
-    """Counters grow freely in it, and the parameters that ``within`` reads are larger.
+    """A model with absolute counters, and larger values for the parameters that ``within`` reads.
 
-    is_wider: whether that is so of every bound; one that is a constant stays.
+    ``is_wider`` is whether every bound was widened, which is impossible for a constant one.
     """
 
     def __init__(self, model: Model) -> None:
@@ -38,26 +38,26 @@ class MoreRoom:
         self.interpreter = Interpreter(self.model)
         self._fresh = next(self.model.initial_states())
         self._successors: dict[State, dict[tuple[str, tuple[Plain, ...]], State | None]] = {}
-        """By state and step, where it leads; the walks for different goals often begin alike."""
+        """Cache of successors by state and step, since walks to different goals often share a prefix."""
         self._values: dict[State, dict[Hashable, bool]] = {}
 
     def state(self, narrow: State) -> State:
-        """A state of the model itself as one of this."""
+        """Convert a state of the original model to one of the widened model."""
         values = dict(zip(self._narrow.variables, narrow, strict=True))
         return tuple(
-            _widened(values[name], self._narrow.variables[name], of, fresh) if name in values else fresh
-            for (name, of), fresh in zip(self.model.variables.items(), self._fresh, strict=True)
+            _widened(values[name], self._narrow.variables[name], typ, initial) if name in values else initial
+            for (name, typ), initial in zip(self.model.variables.items(), self._fresh, strict=True)
         )
 
     def walks_to(
         self, state: State, rules: Sequence[Rule], is_goal: Callable[[Step, State], bool], steps: int, random: Random
     ) -> bool:
-        """Whether a random run of some rules from a state comes to a goal, within so many steps."""
+        """Return whether a random walk over ``rules`` reaches a goal from ``state`` in at most ``steps`` steps."""
         for _ in range(steps):
             keep_going()
-            waiting = list(self.interpreter.steps(state, rules))
-            random.shuffle(waiting)
-            taken = self._first_change(state, waiting)
+            candidates = list(self.interpreter.steps(state, rules))
+            random.shuffle(candidates)
+            taken = self._first_change(state, candidates)
             if taken is None:
                 return False
             step, state = taken
@@ -66,27 +66,27 @@ class MoreRoom:
         return False
 
     def holds(self, name: Hashable, predicate: Callable[[Model], object], state: State) -> bool:
-        """Whether a predicate holds in a state; raises ``ModelFault``. name: tells it from all others."""
-        known = self._values.setdefault(state, {})
-        if name not in known:
-            known[name] = bool(self.interpreter.evaluate(predicate, state))
-        return known[name]
+        """Evaluate a predicate in a state, cached under the unique ``name``. May raise ``ModelFault``."""
+        cache = self._values.setdefault(state, {})
+        if name not in cache:
+            cache[name] = bool(self.interpreter.evaluate(predicate, state))
+        return cache[name]
 
     def _first_change(self, state: State, steps: Sequence[Step]) -> tuple[Step, State] | None:
-        """The first of some steps that leads to another state, and that state."""
-        known = self._successors.setdefault(state, {})
+        """Return the first of ``steps`` that changes the state, with its successor."""
+        cache = self._successors.setdefault(state, {})
         for step in steps:
             key = step.rule, tuple([argument.value for argument in step.arguments])
-            if key not in known:
+            if key not in cache:
                 outcome = self.interpreter.perform(state, step)
-                known[key] = None if outcome is None or outcome.state == state else outcome.state
-            if (after := known[key]) is not None:
-                return step, after
+                cache[key] = None if outcome is None or outcome.state == state else outcome.state
+            if (successor := cache[key]) is not None:
+                return step, successor
         return None
 
 
 def _parameters_of_bounds(model: Model) -> Iterator[set[str]]:
-    """For each ``within(...)`` in a model the numbers among its parameters that the condition reads."""
+    """Yield, for each call of ``within``, the integer parameters that its condition reads."""
     numbers = {name for name in model.declared_parameters if type(model.parameters[name]) is int} - {"n"}
     for function in dict.fromkeys(functions_of(type(model).__mro__[:-1])):
         for names in _arguments_of_within(function):
@@ -94,38 +94,38 @@ def _parameters_of_bounds(model: Model) -> Iterator[set[str]]:
 
 
 def _arguments_of_within(function: FunctionType) -> Iterator[list[str]]:
-    """The names in each statement of a function that calls ``within``."""
-    called = {
+    """Yield the names in each statement of a function that calls ``within``."""
+    aliases = {
         name for name in function.__code__.co_names if name == "within" or function.__globals__.get(name) is within
     }
     names: list[str] | None = None
-    for one in dis.get_instructions(function) if called else ():
-        if one.opcode in dis.hasname and names is not None:
-            names.append(one.argval)
-        elif one.opcode in dis.hasname and one.argval in called:
+    for op in dis.get_instructions(function) if aliases else ():
+        if op.opcode in dis.hasname and names is not None:
+            names.append(op.argval)
+        elif op.opcode in dis.hasname and op.argval in aliases:
             names = []
-        elif one.opname == "POP_TOP" and names is not None:
+        elif op.opname == "POP_TOP" and names is not None:
             yield names
             names = None
 
 
 def _with_larger(model: Model, parameters: set[str]) -> Model:
-    for more in MORE if parameters else ():
+    for delta in MORE if parameters else ():
         try:
-            return type(model)(**{**model.parameters, **{name: model.parameters[name] + more for name in parameters}})
+            return type(model)(**{**model.parameters, **{name: model.parameters[name] + delta for name in parameters}})
         except ConclaveError:
             continue
     return model
 
 
-def _widened(value: Plain, narrow: Type, wide: Type, fresh: Plain) -> Plain:
-    """A value in a wider type: keys that are new have the values with which they start."""
+def _widened(value: Plain, narrow: Type, wide: Type, initial: Plain) -> Plain:
+    """Convert a value to a wider type. New map keys take their values from ``initial``."""
     if isinstance(narrow, types.MapType) and isinstance(wide, types.MapType):
-        known = dict(zip(narrow.keys, value, strict=True))
+        old = dict(zip(narrow.keys, value, strict=True))
         return tuple(
-            _widened(known[key], narrow.of, wide.of, new) if key in known else new
-            for key, new in zip(wide.keys, fresh, strict=True)
+            _widened(old[key], narrow.of, wide.of, new) if key in old else new
+            for key, new in zip(wide.keys, initial, strict=True)
         )
     if isinstance(narrow, types.RecordType) and isinstance(wide, types.RecordType):
-        return tuple(map(_widened, value, narrow.types, wide.types, fresh))
+        return tuple(map(_widened, value, narrow.types, wide.types, initial))
     return value

@@ -1,6 +1,6 @@
-"""Which variables the steps of a run depend on although none of them changes these: what a reader has to know at first.
+"""Finds the variables that a run depends on but never changes, whose initial values a report must show.
 
-Nothing is assumed about rules. The interpreter takes each step once more in a state in which the variable is different.
+The test is dynamic: the interpreter repeats each step with other values of the variable.
 """
 
 from __future__ import annotations
@@ -13,36 +13,36 @@ from conclave.runs.interpreter import Interpreter
 from conclave.runs.trace import Trace, TraceStep
 
 _MOST_STEPS = 40
-"""So many steps are taken again, from the first on."""
+"""Number of steps, from the start of the run, that are repeated."""
 
 _OTHERS = 3
-"""So many other values are tried."""
+"""Number of alternative values that are tried per variable."""
 
 
 def needed_values(trace: Trace, names: Collection[str]) -> set[str]:
-    """Those of some variables, which never change in a run, without whose values a step would go otherwise."""
+    """Return those of the unchanging variables ``names`` whose value affects some step of the run."""
     interpreter = Interpreter(trace.model)
-    found = set()
-    for place, (name, of) in enumerate(trace.model.variables.items()):
-        others = list(islice(_others(of, trace.initial[place]), _OTHERS)) if name in names else []
-        if any(_matters(interpreter, step, place, other) for step in trace.steps[:_MOST_STEPS] for other in others):
-            found.add(name)
-    return found
+    needed = set()
+    for index, (name, typ) in enumerate(trace.model.variables.items()):
+        values = list(islice(_others(typ, trace.initial[index]), _OTHERS)) if name in names else []
+        if any(_matters(interpreter, step, index, value) for step in trace.steps[:_MOST_STEPS] for value in values):
+            needed.add(name)
+    return needed
 
 
-def _others(of: Type, value: Plain) -> Iterator[Plain]:
-    """Other values of a type; of a map, with every element changed."""
-    if isinstance(of, MapType):
-        yield from zip(*(_others(of.of, part) for part in value), strict=False)
+def _others(typ: Type, value: Plain) -> Iterator[Plain]:
+    """Yield other values of the type. For a map, every element differs."""
+    if isinstance(typ, MapType):
+        yield from zip(*(_others(typ.of, part) for part in value), strict=False)
     else:
-        yield from (other for other in of.values() if other != value)
+        yield from (candidate for candidate in typ.values() if candidate != value)
 
 
-def _matters(interpreter: Interpreter, step: TraceStep, place: int, other: Plain) -> bool:
-    """Whether a step goes otherwise where a variable has another value."""
-    before = (*step.before[:place], other, *step.before[place + 1 :])
+def _matters(interpreter: Interpreter, step: TraceStep, index: int, value: Plain) -> bool:
+    """Return whether the step has another outcome if variable ``index`` is set to ``value``."""
+    before = (*step.before[:index], value, *step.before[index + 1 :])
     outcome = interpreter.perform(before, step.step)
     if outcome is None or outcome.state is None or step.state is None:
         return outcome is None or (outcome.state is None) != (step.state is None)
-    after = (*outcome.state[:place], step.state[place], *outcome.state[place + 1 :])
+    after = (*outcome.state[:index], step.state[index], *outcome.state[index + 1 :])
     return after != step.state or outcome.sent != step.sent

@@ -1,6 +1,6 @@
-"""Who takes part in a run: the nodes of a model, and whoever else its networks connect, such as a server.
+"""The participants of a run: the nodes, and the other endpoints of networks, such as a server.
 
-A party is known by its value: number 2 of one ``Range`` is number 2 of every other, too.
+A party is identified by its value: 2 in one ``Range`` is the same party as 2 in any other.
 """
 
 from __future__ import annotations
@@ -16,47 +16,43 @@ from conclave.language.types import IntType, Plain, Type
 
 
 def node_type(model: Model) -> Type | None:
-    """The type of the nodes (a declared type or an ``Enum``).
-
-    None for a model whose ``Node`` is no type, or has more values than a variable could tell apart.
-    """
+    """Return the type of the nodes; None if ``Node`` is not a domain or enum, or is too large to index a map."""
     node = getattr(type(model), "Node", None)
     if not isinstance(node, Domain | EnumMeta):
         return None
-    of = declared(node).resolve(model.parameters, model)
-    return of if of.size <= MOST_KEYS else None
+    resolved = declared(node).resolve(model.parameters, model)
+    return resolved if resolved.size <= MOST_KEYS else None
 
 
 def parties(model: Model) -> tuple[Plain, ...]:
-    """Everybody who may send, receive or act: the nodes, then the other ends of the networks, in order."""
-    found = ((type(party), party) for _, of in party_types(model) for party in of)
-    return tuple(party for _, party in dict.fromkeys(found))
+    """Return every process that can send, receive or act: the nodes, then the other network endpoints."""
+    typed = ((type(party), party) for _, party_type in party_types(model) for party in party_type)
+    return tuple(party for _, party in dict.fromkeys(typed))
 
 
-def is_same_party(one: object, other: object) -> bool:
-    """Whether two values are the same party. For Python, False is 0, and so is the first member of many an enum."""
-    return type(one) is type(other) and one == other
+def is_same_party(a: object, b: object) -> bool:
+    """Compare two parties by type and value, since in Python both False and an enum member can equal 0."""
+    return type(a) is type(b) and a == b
 
 
-def is_one_of(of: Type, party: Plain) -> bool:
-    """Whether a party is of this type."""
-    return party in of and not (isinstance(of, IntType) and isinstance(party, Enum))
+def is_one_of(party_type: Type, party: Plain) -> bool:
+    return party in party_type and not (isinstance(party_type, IntType) and isinstance(party, Enum))
 
 
 def party_types(model: Model) -> list[tuple[str, Type]]:
-    """The types of the parties, the nodes first, each with the word for one of them: ``node``, ``server``."""
+    """Return the party types, nodes first, each with a singular noun such as ``node`` or ``server``."""
     nodes = node_type(model)
-    found = [] if nodes is None else [("node", nodes)]
-    found += [(party.title, party.resolve(model.parameters, model)) for party in model.declared_parties.values()]
+    named_types = [] if nodes is None else [("node", nodes)]
+    named_types += [(party.title, party.resolve(model.parameters, model)) for party in model.declared_parties.values()]
     for name, links in model.networks.items():
         ends: tuple[Domain[Any], ...] = model.declared_variables[name].ends  # type: ignore[attr-defined]
-        for end, of in zip(ends, links.groups or (links.node,), strict=True):
+        for end, party_type in zip(ends, links.groups or (links.node,), strict=True):
             if not isinstance(end, Parties):
-                found.append((_word(end) or ("node" if nodes is None else "party"), of))
-    return found
+                named_types.append((_word(end) or ("node" if nodes is None else "party"), party_type))
+    return named_types
 
 
-def _word(of: Domain[Any]) -> str:
-    """What one of a type is called: ``lock server`` for ``LockServer``; nothing where the type has no name."""
-    name = of.name or str(getattr(getattr(of, "of", None), "__name__", ""))
+def _word(domain: Domain[Any]) -> str:
+    """Derive a noun from a type's name, such as ``lock server`` from ``LockServer``; empty if it has no name."""
+    name = domain.name or str(getattr(getattr(domain, "of", None), "__name__", ""))
     return re.sub(r"(?<=[a-z0-9])(?=[A-Z])|_+", " ", name).strip().lower()

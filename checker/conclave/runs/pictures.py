@@ -1,4 +1,6 @@
-"""How notebooks and ``print`` show a trace, a verdict or a run: reports register here, since no trace knows them."""
+"""Renderers of traces and results for notebooks and ``print``. ``reports`` is a higher layer, so it registers them
+here.
+"""
 
 from __future__ import annotations
 
@@ -8,20 +10,20 @@ from typing import Any
 from conclave.base.turns import INTERFACE
 
 drawn_by: dict[str, Callable[[Any], str]] = {}
-"""By the name of a class, what makes a picture (SVG or HTML) of its objects."""
+"""SVG or HTML renderers, by class name."""
 
 
 written_by: dict[str, Callable[[Any], str]] = {}
-"""By the name of a class, what writes its objects as text, for ``print``."""
+"""Text renderers, by class name."""
 
 
-def picture(of: object) -> str | None:
-    """A picture of an object, if the reports are loaded; notebooks show its text otherwise."""
-    draw = drawn_by.get(type(of).__name__)
-    return None if draw is None else INTERFACE.taken_by(draw)(of)
+def picture(value: object) -> str | None:
+    """Render ``value`` as SVG or HTML; None if no renderer is loaded, in which case notebooks show text."""
+    draw = drawn_by.get(type(value).__name__)
+    return None if draw is None else INTERFACE.taken_by(draw)(value)
 
 
-def text(of: object) -> str:
-    """An object as ``print`` shows it: at length, if the reports are loaded."""
-    write = written_by.get(type(of).__name__)
-    return repr(of) if write is None else INTERFACE.taken_by(write)(of)
+def text(value: object) -> str:
+    """Render ``value`` as text, falling back on ``repr`` if no renderer is loaded."""
+    write = written_by.get(type(value).__name__)
+    return repr(value) if write is None else INTERFACE.taken_by(write)(value)

@@ -1,4 +1,4 @@
-"""How far a search has come, for whoever watches it."""
+"""Progress reports of a running search."""
 
 from __future__ import annotations
 
@@ -7,14 +7,17 @@ from collections.abc import Callable
 from dataclasses import dataclass
 
 SPAN = 3.0
-"""Seconds that a rate is taken over, or a little more."""
+"""Minimum length of the sliding window over which the rate is averaged."""
 
 
 @dataclass(frozen=True)
 class Progress:
-    """How far a search has come. memory and limit: bytes; rate: transitions a second, over the last ones.
+    """A snapshot of a running search.
 
-    makes_room: whether it has to make room before it can go on. violated: properties of which a violation is known.
+    memory: bytes in use, out of ``limit``.
+    rate: recent transitions per second.
+    is_reclaiming: whether the search must free memory before it can continue.
+    violated: the properties with a known violation.
     """
 
     title: str
@@ -29,27 +32,27 @@ class Progress:
     makes_room: bool = False
     violated: tuple[str, ...] = ()
     has_all_states: bool = False
-    """Whether the search has ended, and this is about the graph of its states."""
+    """Whether the search is complete, so that this report is about building the state graph."""
     doing: str = ""
-    """What an engine is at that counts no states."""
+    """The current activity of an engine that counts no states."""
     left_out: frozenset[str] = frozenset()
-    """The properties that it has found not to be asked of this configuration."""
+    """The properties that turned out not to be checked in this configuration."""
     is_promising: bool = False
-    """Whether it will probably end with a proof."""
+    """Whether the engine will probably find a proof."""
 
 
 Watcher = Callable[[Progress], None]
 
 
 class Rate:
-    """Transitions a second of a search that began at a time, by ``time.perf_counter``."""
+    """Measures transitions per second over a sliding window. Times come from ``time.perf_counter``."""
 
-    def __init__(self, begun: float) -> None:
-        self._seen: deque[tuple[float, int]] = deque([(begun, 0)])
+    def __init__(self, start: float) -> None:
+        self._seen: deque[tuple[float, int]] = deque([(start, 0)])
 
     def at(self, now: float, transitions: int) -> float:
-        """The rate at this time, with so many transitions in all; times must not go back."""
-        if transitions < self._seen[-1][1]:  # the search has gone back to where it was saved
+        """Record the total number of transitions at time ``now``, which must not decrease, and return the rate."""
+        if transitions < self._seen[-1][1]:  # The search was rolled back to a checkpoint.
             self._seen = deque([(self._seen[-1][0], transitions)])
         self._seen.append((now, transitions))
         while len(self._seen) > 2 and now - self._seen[1][0] >= SPAN:

@@ -1,7 +1,7 @@
-"""Steps that can be repeated forever, and make a queue or a number larger each time.
+"""Detects pumps: loops of steps that can repeat forever and enlarge a queue or a number each time.
 
-They are looked for in a run that has ended in an overflow: parts of it are repeated in a model with much room. What
-comes of that only guides the search for sizes. No verdict rests on it, except for *unknown*.
+Segments of a run that ended in an overflow are repeated in a model with large sizes. The result is a heuristic that
+guides the search for sizes; the only verdict that can depend on it is *unknown*.
 """
 
 from __future__ import annotations
@@ -22,21 +22,24 @@ from conclave.runs.interpreter import Interpreter
 from conclave.runs.trace import Trace
 
 ROUNDS = 100
-"""So often steps are repeated before they count as endless."""
+"""Number of iterations after which a loop is assumed to repeat forever."""
 _FEW_ROUNDS = 8
-"""So often at least, if they use up all the room that there can be."""
+"""Number of iterations that suffices if the loop overflows even the large sizes."""
 _LAST = 48
-"""The steps at the end of a run among which a loop is looked for."""
+"""Length of the run's suffix that is searched for a loop."""
 _EFFORT = 6000
-"""Steps that are taken in all."""
+"""Total number of steps that the search may execute."""
 
 
 @dataclass(frozen=True)
 class Pump:
-    """After the steps ``before``, the steps ``loop`` can be repeated; a part of the state grows.
+    """A lasso whose loop makes a part of the state grow.
 
-    size, place: which size that takes, and the part. rule: one of the loop that makes it grow, if possible no delivery.
-    increases: where the loop computes with numbers that grow.
+    prefix: the steps before the loop.
+    size: the size that is exhausted.
+    path: the growing part of the state.
+    rule: a rule in the loop that causes the growth, preferably not a delivery.
+    increases: the statements that compute with growing numbers.
     """
 
     before: tuple[Step, ...]
@@ -49,14 +52,14 @@ class Pump:
 
 @dataclass
 class Pumped:
-    """What repeating steps has shown: sizes that are needed at least, and a loop that does not end, if there is one."""
+    """Lower bounds on the needed sizes, and a pump if one was found."""
 
     needed: dict[str, int] = field(default_factory=dict)
     pump: Pump | None = None
 
 
 def pumped(trace: Trace, overflow: Overflow) -> Pumped:
-    """Repeat the parts of a run that make the size grow which has overflowed at its end; the shortest first."""
+    """Repeat the segments of a run that increase the use of the overflowed size, shortest first."""
     model = trace.model
     if not overflow.size.is_in_state:
         return Pumped()
@@ -73,7 +76,7 @@ class _Pumping:
         self._found = Pumped()
 
     def search(self, trace: Trace, name: str) -> Pumped:
-        steps, states = [one.step for one in trace], list(trace.states)
+        steps, states = [entry.step for entry in trace], list(trace.states)
         if len(states) == len(steps):
             last = self._interpreter.perform(states[-1], steps[-1])
             states += [] if last is None or last.state is None else [last.state]
@@ -86,10 +89,10 @@ class _Pumping:
                 if self._effort > 0 and any(size.name == name for size in _grown(used[start], used[end])):
                     loop = tuple(steps[start:end])
                     if grown := self._repeat(states[end], loop):
-                        size = min(grown, key=lambda one: bool(one.keyword))  # a bound on a number may bound all
+                        size = min(grown, key=lambda s: bool(s.keyword))  # a number may bound all else
                         raising = [k for k in range(start, end) if _raises(used[k], used[k + 1], size, grown[size])]
                         rule = min(
-                            (self._rules[steps[k].rule] for k in raising or [start]), key=lambda one: bool(one.network)
+                            (self._rules[steps[k].rule] for k in raising or [start]), key=lambda r: bool(r.network)
                         )
                         increases = () if size.keyword else self._increases(states[start], loop)
                         self._found.pump = Pump(tuple(steps[:start]), loop, size, grown[size], rule, increases)
@@ -97,34 +100,34 @@ class _Pumping:
         return self._found
 
     def _repeat(self, state: State, loop: Sequence[Step]) -> dict[Size, str]:
-        """What grows if the steps can be repeated without end."""
+        """Return the parts that grow if ``loop`` can repeat forever; otherwise an empty dict."""
         states = [state]
         try:
             while len(states) <= ROUNDS and (after := self._round(states[-1], loop)) is not None:
                 states.append(after)
-            is_endless = len(states) > ROUNDS and self._goes_on_far_away(states[-2], states[-1], loop)
+            is_unbounded = len(states) > ROUNDS and self._goes_on_far_away(states[-2], states[-1], loop)
         except Overflow:
-            is_endless = len(states) > _FEW_ROUNDS
+            is_unbounded = len(states) > _FEW_ROUNDS
         self._note(states[-1])
         later = states[len(states) // 2 :]
-        if not is_endless or self._bounded_part(later[-1]) not in map(self._bounded_part, later[:-1]):
+        if not is_unbounded or self._bounded_part(later[-1]) not in map(self._bounded_part, later[:-1]):
             return {}
         return _grown(self._used(later[0]), self._used(later[-1]))
 
     def _increases(self, state: State, loop: Sequence[Step]) -> tuple[Increase, ...]:
-        watcher = Watcher()
+        tracer = Watcher()
         for _ in range(_FEW_ROUNDS):
-            with watcher.round():
+            with tracer.round():
                 state = self._round(state, loop) or state
-        return watcher.increases()
+        return tracer.increases()
 
     def _round(self, state: State, loop: Sequence[Step]) -> State | None:
-        """The state after the steps, with whatever messages arrive now; None if they are not all enabled."""
+        """Execute ``loop`` once, with whichever messages are deliverable; None if some step is disabled."""
         keep_going()
         for step in loop:
-            for one in self._like(state, step):
+            for variant in self._like(state, step):
                 self._effort -= 1
-                outcome = self._interpreter.perform(state, one)
+                outcome = self._interpreter.perform(state, variant)
                 if outcome is not None and isinstance(outcome.fault, Overflow) and outcome.fault.size.is_open:
                     raise outcome.fault
                 if outcome is not None and outcome.state is not None:
@@ -135,33 +138,34 @@ class _Pumping:
         return state
 
     def _like(self, state: State, step: Step) -> list[Step]:
+        """Return the steps that differ from ``step`` at most in the message, an exact match first."""
         rule = self._rules[step.rule]
         if rule.network is None:
             return [step]
-        wanted = [one.value for one in step.arguments]
-        found = [(one, [a.value for a in one.arguments]) for one in self._interpreter.steps(state, [rule])]
-        found = [(one, values) for one, values in found if (values[:2], values[3:]) == (wanted[:2], wanted[3:])]
-        return [one for one, values in sorted(found, key=lambda pair: pair[1] != wanted)]
+        wanted = [argument.value for argument in step.arguments]
+        candidates = [(s, [a.value for a in s.arguments]) for s in self._interpreter.steps(state, [rule])]
+        candidates = [(s, values) for s, values in candidates if (values[:2], values[3:]) == (wanted[:2], wanted[3:])]
+        return [s for s, values in sorted(candidates, key=lambda pair: pair[1] != wanted)]
 
     def _goes_on_far_away(self, before: State, state: State, loop: Sequence[Step]) -> bool:
-        """Whether the steps are still enabled once numbers have grown as they do, beyond a guard like ``x < 1000``."""
-        room = open_sizes(self._model).get(Size(INT))
-        if room is None:
+        """Return whether the loop stays enabled if its numbers are extrapolated, past guards like ``x < 1000``."""
+        int_size = open_sizes(self._model).get(Size(INT))
+        if int_size is None:
             return True
         used, now = self._used(before), self._used(state)
         rates = [number - used.get(key, 0) for key, number in now.items() if not key[0].keyword]
-        times = room // 2 // max([1, *rates])
+        times = int_size // 2 // max([1, *rates])
         parts = zip(self._model.variables.values(), before, state, strict=True)
         with suppress(Overflow):
-            return self._round(tuple(_ahead(of, old, new, times) for of, old, new in parts), loop) is not None
+            return self._round(tuple(_ahead(typ, old, new, times) for typ, old, new in parts), loop) is not None
         return True
 
     def _used(self, state: State) -> dict[tuple[Size, str], int]:
-        """How much of an open size each part of a state takes."""
+        """Return how much of each open size each part of a state uses."""
         used: dict[tuple[Size, str], int] = {}
-        for (name, of), value in zip(self._model.variables.items(), state, strict=True):
-            for size, place, number in _taken(of, value, name):
-                used[size, place] = max(number, used.get((size, place), 0))
+        for (name, typ), value in zip(self._model.variables.items(), state, strict=True):
+            for size, path, number in _taken(typ, value, name):
+                used[size, path] = max(number, used.get((size, path), 0))
         return used
 
     def _note(self, state: State) -> None:
@@ -170,64 +174,62 @@ class _Pumping:
             needed[size.name] = max(number, needed.get(size.name, 0))
 
     def _bounded_part(self, state: State) -> list[Plain]:
-        return [_bounded(of, value) for of, value in zip(self._model.variables.values(), state, strict=True)]
+        return [_bounded(typ, value) for typ, value in zip(self._model.variables.values(), state, strict=True)]
 
 
 def _grown(before: dict[tuple[Size, str], int], after: dict[tuple[Size, str], int]) -> dict[Size, str]:
-    """For each size, the first part of the state that takes more of it; variables come before messages."""
-    found: dict[Size, str] = {}
-    for (size, place), number in sorted(after.items(), key=lambda item: item[0][1].startswith("an element")):
-        if number > before.get((size, place), 0):
-            found.setdefault(size, place)
-    return found
+    """Return, for each size, the first part of the state whose usage grew. Variables precede messages."""
+    grown: dict[Size, str] = {}
+    for (size, path), number in sorted(after.items(), key=lambda item: item[0][1].startswith("an element")):
+        if number > before.get((size, path), 0):
+            grown.setdefault(size, path)
+    return grown
 
 
-def _raises(before: dict[tuple[Size, str], int], after: dict[tuple[Size, str], int], size: Size, place: str) -> bool:
-    """Whether a step makes this collection grow; or any number, since these are copied from one place to another."""
-    return after.get((size, place), 0) > before.get((size, place), 0) if size.keyword else size in _grown(before, after)
+def _raises(before: dict[tuple[Size, str], int], after: dict[tuple[Size, str], int], size: Size, path: str) -> bool:
+    """Return whether a step enlarges this collection; for numbers, any growth counts, since they get copied."""
+    return after.get((size, path), 0) > before.get((size, path), 0) if size.keyword else size in _grown(before, after)
 
 
-def _is_open(of: Type) -> bool:
-    if isinstance(of, types.FifoType | types.BagType):
-        return of.bound is not None and of.bound.is_open
-    return isinstance(of, types.IntType) and of.is_open
+def _is_open(typ: Type) -> bool:
+    if isinstance(typ, types.FifoType | types.BagType):
+        return typ.bound is not None and typ.bound.is_open
+    return isinstance(typ, types.IntType) and typ.is_open
 
 
-def _parts(of: Type, value: Plain, place: str = "") -> list[tuple[Type, Plain, str]]:
-    """What a value consists of: the type, the value and the place of each part."""
-    if isinstance(of, types.OptionalType):
-        return [] if value is None else [(of.of, value, place)]
-    if isinstance(of, types.RecordType):
-        return [(part, one, f"{place}.{name}") for (name, part), one in zip(of.fields, value, strict=True)]
-    if isinstance(of, types.MapType):
-        return [(of.of, one, f"{place}[{of.domain.show(key)}]") for key, one in zip(of.keys, value, strict=True)]
-    if isinstance(of, types.FifoType | types.BagType | types.SetType):
-        return [(of.of, one, f"an element of {place}") for one in value]
+def _parts(typ: Type, value: Plain, path: str = "") -> list[tuple[Type, Plain, str]]:
+    if isinstance(typ, types.OptionalType):
+        return [] if value is None else [(typ.of, value, path)]
+    if isinstance(typ, types.RecordType):
+        return [(part, item, f"{path}.{name}") for (name, part), item in zip(typ.fields, value, strict=True)]
+    if isinstance(typ, types.MapType):
+        return [(typ.of, item, f"{path}[{typ.domain.show(key)}]") for key, item in zip(typ.keys, value, strict=True)]
+    if isinstance(typ, types.FifoType | types.BagType | types.SetType):
+        return [(typ.of, item, f"an element of {path}") for item in value]
     return []
 
 
-def _taken(of: Any, value: Plain, place: str) -> Iterator[tuple[Size, str, int]]:
-    if _is_open(of) and isinstance(of, types.IntType):
-        yield (Size(NEGATIVE), place, -value) if value < 0 else (Size(INT), place, value + 1)
-    elif _is_open(of):
-        yield of.bound, place, len(value)
-    for part in _parts(of, value, place):
+def _taken(typ: Any, value: Plain, path: str) -> Iterator[tuple[Size, str, int]]:
+    if _is_open(typ) and isinstance(typ, types.IntType):
+        yield (Size(NEGATIVE), path, -value) if value < 0 else (Size(INT), path, value + 1)
+    elif _is_open(typ):
+        yield typ.bound, path, len(value)
+    for part in _parts(typ, value, path):
         yield from _taken(*part)
 
 
-def _bounded(of: Type, value: Plain) -> Plain:
-    """A value without its parts of an open size."""
-    if _is_open(of) or (isinstance(of, types.SetType) and any(_taken(of, value, ""))):
+def _bounded(typ: Type, value: Plain) -> Plain:
+    if _is_open(typ) or (isinstance(typ, types.SetType) and any(_taken(typ, value, ""))):
         return None
-    return [_bounded(part, one) for part, one, _ in _parts(of, value)] or value
+    return [_bounded(part, item) for part, item, _ in _parts(typ, value)] or value
 
 
-def _ahead(of: Type, old: Plain, new: Plain, times: int) -> Plain:
-    """A value whose open numbers have changed so many times more, each time as from ``old`` to ``new``."""
-    if _is_open(of) and isinstance(of, types.IntType):
+def _ahead(typ: Type, old: Plain, new: Plain, times: int) -> Plain:
+    """Apply the change from ``old`` to ``new`` another ``times`` times to each number of open size."""
+    if _is_open(typ) and isinstance(typ, types.IntType):
         return new + times * (new - old)
-    before, after = _parts(of, old), _parts(of, new)
-    if not after or len(before) != len(after) or isinstance(of, types.SetType):
+    before, after = _parts(typ, old), _parts(typ, new)
+    if not after or len(before) != len(after) or isinstance(typ, types.SetType):
         return new
     parts = tuple(_ahead(part, x, y, times) for (part, x, _), (_, y, _) in zip(before, after, strict=True))
-    return parts[0] if isinstance(of, types.OptionalType) else parts
+    return parts[0] if isinstance(typ, types.OptionalType) else parts

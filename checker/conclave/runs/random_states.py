@@ -1,4 +1,4 @@
-"""Initial states drawn at random, without listing all of them."""
+"""Samples initial states at random without enumerating them."""
 
 from __future__ import annotations
 
@@ -11,11 +11,11 @@ from conclave.language.model import Model, State
 from conclave.language.types import MapType, Plain, RecordType, Type
 
 _DRAWS = 1000
-"""So often an initial state is drawn, until the model's own conditions allow it."""
+"""Number of attempts of rejection sampling against the model's initial conditions."""
 
 
 def random_initial_state(model: Model, random: Random) -> State:
-    """Any of the initial states, each as likely as the others, unless hardly any combination of values is one."""
+    """Return a uniformly random initial state; if rejection sampling fails, choose among the first ones."""
     for _ in range(_DRAWS):
         state = tuple(_initial_value(values, random) for values in model.initial_values.values())
         if model.may_start(state):
@@ -37,15 +37,15 @@ def _initial_value(values: InitialValues, random: Random) -> Plain:
     return tuple(random.sample(_values(values.type.of), len(values.type.keys)))
 
 
-def _value(of: Type, random: Random) -> Plain:
-    """Any value of a type; those of maps and records need not be listed for that."""
-    if isinstance(of, MapType):
-        return tuple(_value(of.of, random) for _ in of.keys)
-    if isinstance(of, RecordType):
-        return tuple(_value(part, random) for part in of.types)
-    return random.choice(_values(of))
+def _value(typ: Type, random: Random) -> Plain:
+    """Return a random value of a type, without enumerating maps and records."""
+    if isinstance(typ, MapType):
+        return tuple(_value(typ.of, random) for _ in typ.keys)
+    if isinstance(typ, RecordType):
+        return tuple(_value(part, random) for part in typ.types)
+    return random.choice(_values(typ))
 
 
 @lru_cache
-def _values(of: Type) -> tuple[Plain, ...]:
-    return tuple(of.values())
+def _values(typ: Type) -> tuple[Plain, ...]:
+    return tuple(typ.values())

@@ -1,4 +1,4 @@
-"""Runs told with the numbers that nodes really have, where states keep only the distances between them."""
+"""Converts runs over normalized states to runs with the absolute counter values that the nodes really hold."""
 
 from __future__ import annotations
 
@@ -13,24 +13,21 @@ from conclave.runs.replay import ReplayError, trace_step
 from conclave.runs.trace import Change, Trace, TraceStep
 
 _REAL = "__with_real_numbers__"
-"""Where a model keeps the one that all its runs are told in."""
+"""Attribute in which a model caches its copy with absolute counters."""
 
 
 def with_real_numbers(trace: Trace) -> Trace:
-    """The same run with growing terms and the like, made once more by the model's own Python.
-
-    Raises ``ReplayError`` where that does not lead to the same states, as far as distances go.
-    """
+    """Replay a run with absolute counters; raise ``ReplayError`` unless its states have the same normal forms."""
     model = trace.model
     if not model.counting:
         return trace
-    real = vars(model).get(_REAL) or vars(model).setdefault(_REAL, that_counts_on(model))
-    interpreter, rules = Interpreter(real), {rule.name: rule for rule in real.rules}
-    state, made = trace.initial, list[TraceStep]()
+    absolute = vars(model).get(_REAL) or vars(model).setdefault(_REAL, that_counts_on(model))
+    interpreter, rules = Interpreter(absolute), {rule.name: rule for rule in absolute.rules}
+    state, steps = trace.initial, list[TraceStep]()
     for step in trace:
         model.load(state)
-        lowest = lowest_numbers(model)
-        outcome = interpreter.perform(state, raised(step.step, lowest))
+        minima = lowest_numbers(model)
+        outcome = interpreter.perform(state, raised(step.step, minima))
         if outcome is None or (outcome.state is None) != (step.state is None):
             raise ReplayError(f"step {step.number} of the run, {step.step}, is another one with real numbers")
         if outcome.state is not None:
@@ -38,69 +35,69 @@ def with_real_numbers(trace: Trace) -> Trace:
             if lowest_form(model) != step.state:
                 raise ReplayError(f"step {step.number} of the run, {step.step}, leads elsewhere with real numbers")
             outcome = replace(outcome, state=forgotten(model))
-        again = trace_step(real, rules[step.step.rule], step.number, state, outcome)
-        made.append(replace(again, changes=tuple(one for one in again.changes if not _is_lost(model, one))))
+        replayed = trace_step(absolute, rules[step.step.rule], step.number, state, outcome)
+        steps.append(replace(replayed, changes=tuple(c for c in replayed.changes if not _is_lost(model, c))))
         state = state if outcome.state is None else outcome.state
-    told = replace(trace, model=real, steps=tuple(made))
-    grown = " and ".join(f"{name} grows by {by}" for name, by in _grown(model, told).items())
-    return replace(told, remark=f"Each time round, {grown}. {trace.remark}".strip()) if grown else told
+    result = replace(trace, model=absolute, steps=tuple(steps))
+    grown = " and ".join(f"{name} grows by {amount}" for name, amount in _grown(model, result).items())
+    return replace(result, remark=f"Each time round, {grown}. {trace.remark}".strip()) if grown else result
 
 
 def names_with_distances(model: Model, trace: Trace) -> list[str]:
-    """The names of the steps of a run that is told with real numbers, as a model calls them that keeps distances."""
+    """Return the step names that a run with absolute counters has in the normalizing ``model``."""
     if not model.counting:
         return trace.names
     interpreter, state, names = Interpreter(model), trace.initial, list[str]()
     for step in trace:
         model.load(step.before)
-        lowest = lowest_numbers(model)
-        same = next(one for one in interpreter.steps(state) if raised(one, lowest) == step.step)
-        names.append(str(same))
-        outcome = interpreter.perform(state, same)
+        minima = lowest_numbers(model)
+        normalized = next(candidate for candidate in interpreter.steps(state) if raised(candidate, minima) == step.step)
+        names.append(str(normalized))
+        outcome = interpreter.perform(state, normalized)
         state = state if outcome is None or outcome.state is None else outcome.state
     return names
 
 
 def growth(trace: Trace) -> dict[str, int]:
-    """By how much the lowest number of each kind grows in the loop of a run, if it does."""
+    """Return how much the minimum of each growing counter type increases in one iteration of a lasso's loop."""
     return (
         _grown(trace.model, with_real_numbers(trace)) if trace.model.counting and trace.loop_start is not None else {}
     )
 
 
-def _grown(model: Model, real: Trace) -> dict[str, int]:
-    """The same of a run that is told with real numbers. model: the one that keeps distances."""
-    if real.loop_start is None:
+def _grown(model: Model, absolute: Trace) -> dict[str, int]:
+    """Like ``loop_growth``, for a run with absolute counters. ``model`` is the normalizing one."""
+    if absolute.loop_start is None:
         return {}
-    lowest = []
-    for state in (real.states[real.loop_start], real.states[-1]):
+    minima = []
+    for state in (absolute.states[absolute.loop_start], absolute.states[-1]):
         model.load(state)
-        lowest.append(lowest_numbers(model))
-    before, after = lowest
-    return {of.name: number - before[of] for of, number in after.items() if number > before.get(of, number)}
+        minima.append(lowest_numbers(model))
+    before, after = minima
+    return {typ.name: number - before[typ] for typ, number in after.items() if number > before.get(typ, number)}
 
 
-def that_counts_on(model: Model, most: int = ENDLESS) -> Model:
-    """The same model with the numbers themselves, up to ``most``."""
-    kind = type(model)
-    body = {"__counts_on__": most, "__module__": kind.__module__, "__doc__": kind.__doc__}
-    found: Model = type(kind.__name__, (kind,), body)(**model.parameters)
-    return found
+def that_counts_on(model: Model, limit: int = ENDLESS) -> Model:
+    """Return a copy of the model that stores absolute counter values up to ``limit``."""
+    cls = type(model)
+    body = {"__counts_on__": limit, "__module__": cls.__module__, "__doc__": cls.__doc__}
+    absolute: Model = type(cls.__name__, (cls,), body)(**model.parameters)
+    return absolute
 
 
 def _is_lost(model: Model, change: Change) -> bool:
-    """Whether what changes is a number of a node that is down for good: nobody reads it any more."""
+    """Return whether the changed value is a counter of a permanently crashed node."""
     return any(
-        one.name == change.variable and one.type.keys.index(change.keys[0]) in lost_in(model, one)
-        for one in model.counting
-        if one.is_by_node
+        var.name == change.variable and var.type.keys.index(change.keys[0]) in lost_in(model, var)
+        for var in model.counting
+        if var.is_by_node
     )
 
 
-def raised(step: Step, by: dict[CounterType, int]) -> Step:
-    """A step whose numbers are distances from the lowest, with the numbers themselves."""
+def raised(step: Step, offsets: dict[CounterType, int]) -> Step:
+    """Add ``offsets`` to the counters in a step's arguments."""
     arguments = (
-        replace(one, value=moved(one.type, one.value, lambda counter, number: number + by.get(counter, 0)))
-        for one in step.arguments
+        replace(arg, value=moved(arg.type, arg.value, lambda counter, number: number + offsets.get(counter, 0)))
+        for arg in step.arguments
     )
     return replace(step, arguments=tuple(arguments))

@@ -1,4 +1,4 @@
-"""A run that is to refute a property of states: seen by the reference interpreter before anybody is told of it."""
+"""Confirms a counterexample to a state property with the interpreter, and turns it into a verdict."""
 
 from __future__ import annotations
 
@@ -14,52 +14,51 @@ from conclave.runs.trace import Trace
 from conclave.runs.verdict import Judge, Outcome, Verdict
 
 
-def refuted(judge: Judge, one: Property, trace: Trace) -> Verdict:
-    """The verdict that a run amounts to whose last state violates a property, or cannot be judged by it.
+def refuted(builder: Judge, prop: Property, trace: Trace) -> Verdict:
+    """Return the verdict for a run whose last state violates ``prop``, or makes its evaluation fail.
 
-    Raises ``ReplayError`` where the property is not asked in the last state, or holds there.
+    Raise ``ReplayError`` if the property holds in that state, or the state is outside its scope.
     """
     try:
-        if isinstance(one.function, EveryStep):
-            trace = one.function.counterexample(trace)
-            reason, place = one.function.told(trace, judge.finds_shortest), trace[-1].position if len(trace) else None
-            return judge.says(one, Outcome.VIOLATED, reason, trace=trace, position=place)
-        holds = holds_at_end(one, trace)
-    except ModelFault as fault:
-        return judge.failed(one, fault, trace, "the property cannot be evaluated: ")
+        if isinstance(prop.function, EveryStep):
+            trace = prop.function.counterexample(trace)
+            reason, pos = prop.function.told(trace, builder.finds_shortest), trace[-1].position if len(trace) else None
+            return builder.says(prop, Outcome.VIOLATED, reason, trace=trace, position=pos)
+        holds = holds_at_end(prop, trace)
+    except ModelFault as error:
+        return builder.failed(prop, error, trace, "the property cannot be evaluated: ")
     if holds:
-        raise ReplayError(f"the {judge.engine} reports a violation of {one.name} where the interpreter sees none")
-    place = trace.steps[-1].position if trace.steps else None
-    reason = why_refuted(one, trace, judge.finds_shortest)
-    return judge.says(one, Outcome.VIOLATED, reason, trace=trace, position=place)
+        raise ReplayError(f"the {builder.engine} reports a violation of {prop.name} where the interpreter sees none")
+    pos = trace.steps[-1].position if trace.steps else None
+    reason = why_refuted(prop, trace, builder.finds_shortest)
+    return builder.says(prop, Outcome.VIOLATED, reason, trace=trace, position=pos)
 
 
-def holds_at_end(one: Property, trace: Trace) -> bool:
-    """Whether a property holds in the last state of a run.
+def holds_at_end(prop: Property, trace: Trace) -> bool:
+    """Return whether a property holds in the last state of a run.
 
-    Raises ``ReplayError`` where it is not asked there, ``ModelFault`` where it cannot be evaluated.
+    Raise ``ReplayError`` if the state is outside its scope, and ``ModelFault`` if the evaluation fails.
     """
     interpreter = Interpreter(trace.model)
-    _confirm_scope(interpreter, one, trace.states[-1])
-    return bool(interpreter.evaluate(one.function, trace.states[-1]))
+    _confirm_scope(interpreter, prop, trace.states[-1])
+    return bool(interpreter.evaluate(prop.function, trace.states[-1]))
 
 
-def _confirm_scope(interpreter: Interpreter, one: Property, state: State) -> None:
-    """Raise ``ReplayError`` unless the property is asked in this state."""
-    if one.scope is Scope.ALWAYS:
+def _confirm_scope(interpreter: Interpreter, prop: Property, state: State) -> None:
+    if prop.scope is Scope.ALWAYS:
         return
     rules = {rule.name: rule for rule in interpreter.model.rules}
     for step in interpreter.possible(state):
-        if not is_asked_beside(rules[step.rule], one.scope):
-            raise ReplayError(f"{one.name} is not asked in a state where {step} is possible")
+        if not is_asked_beside(rules[step.rule], prop.scope):
+            raise ReplayError(f"{prop.name} is not asked in a state where {step} is possible")
 
 
-def why_refuted(one: Property, trace: Trace, is_shortest: bool) -> str:
-    """How the last state of a run that refutes a property looks, in the property's words if it has any."""
-    fewest = f" (a shortest {'witness' if one.is_witness else 'counterexample'})" if is_shortest else ""
-    when = f"After {plural(len(trace), 'step')}{fewest}" if len(trace) else "Initially"
-    if one.told_by is None:
-        return f"{when}, the property is {'true' if one.is_witness else 'false'}."
-    real = with_real_numbers(trace)
-    real.model.load(real.states[-1])
-    return f"{when}: {one.told_by(real.model)}."
+def why_refuted(prop: Property, trace: Trace, is_shortest: bool) -> str:
+    """Describe the last state of a counterexample, with the property's own describer if it has one."""
+    remark = f" (a shortest {'witness' if prop.is_witness else 'counterexample'})" if is_shortest else ""
+    when = f"After {plural(len(trace), 'step')}{remark}" if len(trace) else "Initially"
+    if prop.told_by is None:
+        return f"{when}, the property is {'true' if prop.is_witness else 'false'}."
+    absolute = with_real_numbers(trace)
+    absolute.model.load(absolute.states[-1])
+    return f"{when}: {prop.told_by(absolute.model)}."

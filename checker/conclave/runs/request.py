@@ -1,4 +1,4 @@
-"""One question to an engine: which model, which of its properties, and how much may be spent on the answer."""
+"""The input of an engine: a model, the properties to check, and resource limits."""
 
 from __future__ import annotations
 
@@ -21,10 +21,12 @@ T = TypeVar("T")
 
 @dataclass(frozen=True)
 class Option(Generic[T]):
-    """What may be said to an engine besides: ``--depth 30`` on a command line, ``options={"depth": 30}`` in Python.
+    """An engine option: ``--depth 30`` on the command line, ``options={"depth": 30}`` in Python.
 
-    help: what it does, in a line. metavar: what stands for its value on a command line; none for a switch. parse: makes
-    the value from a word; raises ``ValueError`` or ``UsageError`` for one that does not fit. least: for numbers.
+    help: a one-line description.
+    metavar: the placeholder for its value in ``--help``; empty for a switch.
+    parse: converts text to a value, and raises ``ValueError`` or ``UsageError`` if it is invalid.
+    least: the minimum of a numeric option.
     """
 
     name: str
@@ -36,11 +38,10 @@ class Option(Generic[T]):
 
     @property
     def flag(self) -> str:
-        """How it is written on a command line."""
         return f"--{self.name.replace('_', '-')}"
 
     def checked(self, value: T) -> T:
-        """The value, which may be given as a word, too; raises ``UsageError`` for one that does not fit."""
+        """Return ``value``, parsed if it is text; raise ``UsageError`` if it is invalid."""
         if self.parse is not None and value != self.default:
             try:
                 value = self.parse(str(value))
@@ -54,11 +55,14 @@ class Option(Generic[T]):
 
 @dataclass(frozen=True)
 class Request:
-    """What is asked of an engine.
+    """A model checking job for one engine.
 
-    name: under which the model was asked for. properties: names, or none for all. memory: bytes that a search may take.
-    deadline: until when there has to be an answer; the work has begun when the deadline has. threads: all cores if
-    None. options: by name, for the engine that is asked.
+    name: the name under which the model was requested.
+    properties: the names of the properties to check; empty for all.
+    memory: the memory limit of a search, in bytes.
+    deadline: the time limit. Its start also counts as the start of the job.
+    threads: the number of threads; None for all cores.
+    options: engine-specific options by name.
     """
 
     model: Model
@@ -69,33 +73,31 @@ class Request:
     threads: int | None = None
     options: Mapping[str, Any] = field(default_factory=dict)
     watcher: Watcher | None = None
-    """Who is told how far a search has come."""
+    """Receives progress reports."""
     tell: Callable[[Verdict], None] | None = None
-    """Who is told of a violation as soon as it is known and confirmed; by some engines also of what holds."""
+    """Receives each violation as soon as it is confirmed. Some engines also report properties that hold."""
     has_company: bool = False
-    """Whether it is one of many questions that are being answered, which keep all cores busy."""
+    """Whether other concurrent requests already keep all cores busy."""
 
     known_depth: int | None = None
-    """The depth of the state space, where an exhaustive search has found it."""
+    """The depth of the state space, if an exhaustive search has determined it."""
     finds_sizes: bool = True
-    """Whether to search again with more room after an overflow of an open size; otherwise that is a model error."""
+    """Whether to enlarge an open size and retry after an overflow, rather than report a model error."""
     most_states: int | None = None
-    """About so many states the explorer may find before it stops."""
+    """Approximate number of states after which the explorer stops."""
 
     def __post_init__(self) -> None:
         if self.threads is not None and not (isinstance(self.threads, int) and self.threads >= 1):
             raise UsageError(f"--threads takes a number of at least 1, not {self.threads!r}")
 
     def option(self, option: Option[T]) -> T:
-        """What was said of an option, or what it is by default."""
         return option.checked(self.options.get(option.name, option.default))
 
     @cached_property
     def chosen(self) -> Chosen:
-        """The properties that are asked about; raises ``UsageError`` for a name that there is not."""
+        """The properties to check. Raises ``UsageError`` for an unknown name."""
         return choose(self.model, self.properties)
 
     @property
     def title(self) -> str:
-        """The configuration in a line: ``bully n=3 crashes=1``."""
         return title_of(self.name, self.model)

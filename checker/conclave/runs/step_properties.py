@@ -1,6 +1,6 @@
-"""What a property of steps means. It is an invariant: "every step out of this state is allowed".
+"""The semantics of step properties and refinements, as the invariant "every outgoing step is allowed".
 
-So every engine that checks invariants checks it, and the counterexample is a run to that state and one step more.
+Any engine that checks invariants can thus check them. A counterexample is a run to such a state plus one step.
 """
 
 from __future__ import annotations
@@ -32,7 +32,7 @@ from conclave.runs.trace import Trace, changes_between
 
 
 class EveryStep:
-    """Of a model in a state: whether ``method`` is true of every step out of it."""
+    """A state predicate: whether ``method`` holds for every step from the model's current state."""
 
     def __init__(self, method: Callable[..., Any]) -> None:
         self.method = method
@@ -45,31 +45,30 @@ class EveryStep:
         return holds
 
     def may_start(self, model: Model, state: State) -> bool:
-        """False for an initial state that violates the property by itself."""
+        """Return False for an initial state that violates the property by itself."""
         return True
 
     def allows(self, model: Model, before: State, after: State) -> bool:
-        """Whether the property is true of a step between two states; raises ``ModelFault`` if it cannot be told."""
-        later = object.__new__(type(model))
-        vars(later).update(vars(model))
-        later.load(after)
-        return bool(Interpreter(model).evaluate(lambda m: self.method(m, later), before))
+        """Evaluate the property on one transition; raise ``ModelFault`` if that fails."""
+        successor = object.__new__(type(model))
+        vars(successor).update(vars(model))
+        successor.load(after)
+        return bool(Interpreter(model).evaluate(lambda m: self.method(m, successor), before))
 
     def counterexample(self, trace: Trace) -> Trace:
-        """A run up to the first step that is not allowed, which may be one more. ``ReplayError`` if there is none."""
+        """Cut or extend a run so that it ends with its first forbidden step; raise ``ReplayError`` if it has none."""
         model = trace.model
         if not self.may_start(model, trace.initial):
             return replace(trace, steps=())
-        for taken, state in enumerate(trace.states):
+        for k, state in enumerate(trace.states):
             if (step := self._forbidden(model, state)) is not None:
-                return replay(model, trace.initial, [*(one.step for one in trace[:taken]), step])
+                return replay(model, trace.initial, [*(entry.step for entry in trace[:k]), step])
         raise ReplayError(f"a step is said to violate {self.method.__name__}; the interpreter finds none")
 
     def told(self, trace: Trace, is_shortest: bool) -> str:
-        """What is wrong at the end of a counterexample, in a sentence."""
-        real = with_real_numbers(trace)
-        fewest = " (a shortest counterexample)" if is_shortest else ""
-        return f"Step {len(real)}{fewest}, {real[-1].step}, {self._wrong_with(real)}."
+        absolute = with_real_numbers(trace)
+        remark = " (a shortest counterexample)" if is_shortest else ""
+        return f"Step {len(absolute)}{remark}, {absolute[-1].step}, {self._wrong_with(absolute)}."
 
     def _wrong_with(self, trace: Trace) -> str:
         return "violates the property"
@@ -78,14 +77,17 @@ class EveryStep:
         interpreter = Interpreter(model)
         for outcome in interpreter.outcomes(state):
             if outcome.state is not None:
-                interpreter.obstacle(state, outcome.step)  # leaves counters as the step does, not in their lowest form
+                interpreter.obstacle(state, outcome.step)  # Re-execute, to get the counters before normalization.
                 if not self.allows(model, state, model.dump()):
                     return outcome.step
         return None
 
 
 class Refinement(EveryStep):
-    """Under the mapping ``method``, initial states are those of an abstract model, and each step is one or none."""
+    """Checks a refinement mapping: initial states map to initial states, and each step to a step or a stutter.
+
+    See Abadi and Lamport, "The Existence of Refinement Mappings", 1991.
+    """
 
     def __init__(self, model: Model, method: Callable[..., Any], abstraction: Abstraction) -> None:
         super().__init__(method)
@@ -96,75 +98,74 @@ class Refinement(EveryStep):
             size_of(model, self._here(size).name, value, size.keyword)
 
     def _bound(self, model: Model, abstraction: Abstraction) -> Model:
-        kind, place = abstraction.model, position_of(self.method)
-        if "within" in names_reached(kind, kind.rule_names):
+        cls, pos = abstraction.model, position_of(self.method)
+        if "within" in names_reached(cls, cls.rule_names):
             problem = f"{self.name} has a bound, beyond which its steps are not known"
-            raise ModelMistake(problem, f"take within(...) out of {self.name}: only this model is explored", place)
-        given = {name: model.parameters[name] for name in kind.declared_parameters.keys() & model.parameters.keys()}
-        given |= {name: evaluate(value, model.parameters, model) for name, value in abstraction.parameters.items()}
+            raise ModelMistake(problem, f"take within(...) out of {self.name}: only this model is explored", pos)
+        parameters = {name: model.parameters[name] for name in cls.declared_parameters.keys() & model.parameters.keys()}
+        parameters |= {name: evaluate(value, model.parameters, model) for name, value in abstraction.parameters.items()}
         sizes = {name: value for name, value in enlarged(model).items() if Size(name).is_in_state}
-        own = f"{self.name}."
-        sizes |= {name.removeprefix(own): value for name, value in enlarged(model).items() if name.startswith(own)}
+        stem = f"{self.name}."
+        sizes |= {name.removeprefix(stem): value for name, value in enlarged(model).items() if name.startswith(stem)}
         try:
-            abstract = kind(**given, **{SIZES: sizes})
+            abstract = cls(**parameters, **{SIZES: sizes})
         except UsageError as problem:
-            raise ModelMistake(str(problem), f"give the parameter: @refines({self.name}, name=value)", place) from None
+            raise ModelMistake(str(problem), f"give the parameter: @refines({self.name}, name=value)", pos) from None
         return that_counts_on(abstract, ENDLESS) if abstract.counting else abstract
 
     def _here(self, size: Size) -> Size:
-        """What the model calls a size of the abstract one; both have the same range of ``int``."""
+        """Return the concrete model's name for a size of the abstract one. Both share the range of ``int``."""
         return replace(size, name=f"{self.name}.{size.name}") if size.keyword else size
 
     @contextmanager
     def _about_abstract(self) -> Iterator[None]:
         try:
             yield
-        except Overflow as fault:
-            if not fault.size.is_open:
-                raise ModelFault(f"in {self.name}, {fault.problem}", position_of(self.method)) from None
-            raise Overflow(fault.problem, self._here(fault.size), fault.needed, position_of(self.method)) from None
-        except ModelFault as fault:
-            raise ModelFault(f"in {self.name}, {fault.problem}", position_of(self.method)) from None
+        except Overflow as error:
+            if not error.size.is_open:
+                raise ModelFault(f"in {self.name}, {error.problem}", position_of(self.method)) from None
+            raise Overflow(error.problem, self._here(error.size), error.needed, position_of(self.method)) from None
+        except ModelFault as error:
+            raise ModelFault(f"in {self.name}, {error.problem}", position_of(self.method)) from None
 
-    def sources(self, model: Model, given: Mapping[Any, Any]) -> dict[str, str]:
-        """For each variable that the mapping does not give, the model's own of that name, or "" if it has one value.
+    def sources(self, model: Model, mapped: Mapping[Any, Any]) -> dict[str, str]:
+        """Map each variable that the mapping omits to its concrete namesake, or to "" if it has only one value.
 
-        Raises ``ModelMistake`` for a name that the abstract model lacks, and for a variable that gets no value.
+        Raise ``ModelMistake`` for a name that the abstract model lacks, and for a variable that gets no value.
         """
-        variables, place = self.abstract.variables, position_of(self.method)
-        for name in given.keys() - variables.keys():
+        variables, pos = self.abstract.variables, position_of(self.method)
+        for name in mapped.keys() - variables.keys():
             problem = f"{self.name} has no variable {name}{nearest(str(name), variables)}"
-            raise ModelMistake(problem, f"its variables: {', '.join(variables)}", place)
-        found = {}
-        for name, of in variables.items():
-            if name not in given and of.size > 1 and name not in model.variables:
+            raise ModelMistake(problem, f"its variables: {', '.join(variables)}", pos)
+        sources = {}
+        for name, typ in variables.items():
+            if name not in mapped and typ.size > 1 and name not in model.variables:
                 remedy = f'return a dict with it: {{"{name}": ...}}'
-                raise ModelMistake(f"{self.method.__name__} gives no value for {name} of {self.name}", remedy, place)
-            if name not in given:
-                found[name] = name if of.size > 1 else ""
-        return found
+                raise ModelMistake(f"{self.method.__name__} gives no value for {name} of {self.name}", remedy, pos)
+            if name not in mapped:
+                sources[name] = name if typ.size > 1 else ""
+        return sources
 
     def no_dict(self) -> ModelMistake:
-        """The mistake that the mapping returns something else."""
         name = next(iter(self.abstract.variables), "variable")
         remedy = f'return the variables of {self.name} by name: {{"{name}": ...}}'
         return ModelMistake(f"{self.method.__name__} does not return a dict", remedy, position_of(self.method))
 
     def image(self, model: Model, state: State) -> State:
-        """The abstract state; raises ``ModelFault`` if the mapping fails."""
+        """Return the abstract state; raise ``ModelFault`` if the mapping fails."""
         model.load(state)
         try:
-            given = self.method(model)
-        except Exception as problem:
-            raise fault_of(problem) from None
-        if not isinstance(given, Mapping):
+            mapped = self.method(model)
+        except Exception as error:
+            raise fault_of(error) from None
+        if not isinstance(mapped, Mapping):
             raise self.no_dict()
-        own, values = dict(zip(model.variables, state, strict=True)), dict(given)
-        sources = self.sources(model, given)
-        values |= {name: lift(model.variables[name], own[name]) for name, source in sources.items() if source}
+        concrete, values = dict(zip(model.variables, state, strict=True)), dict(mapped)
+        sources = self.sources(model, mapped)
+        values |= {name: lift(model.variables[name], concrete[name]) for name, source in sources.items() if source}
         with self._about_abstract():
             variables = self.abstract.variables.items()
-            return tuple(_plain(of, values[name]) if name in values else of.first for name, of in variables)
+            return tuple(_plain(typ, values[name]) if name in values else typ.first for name, typ in variables)
 
     def may_start(self, model: Model, state: State) -> bool:
         return not model.is_initial(state) or self.abstract.is_initial(self.image(model, state))
@@ -177,7 +178,7 @@ class Refinement(EveryStep):
         with self._about_abstract():
             for outcome in outcomes:
                 if isinstance(outcome.fault, Overflow) and outcome.fault.size.is_open:
-                    raise outcome.fault  # with more room, this may be the step
+                    raise outcome.fault  # With a larger size, this step might match.
         return False
 
     @cached_property
@@ -188,27 +189,24 @@ class Refinement(EveryStep):
         if len(trace):
             return super().told(trace, is_shortest)
         values = zip(self.abstract.variables.items(), self.image(trace.model, trace.initial), strict=True)
-        shown = ", ".join(f"{name} = {of.show(value)}" for (name, of), value in values if of.size > 1)
+        shown = ", ".join(f"{name} = {typ.show(value)}" for (name, typ), value in values if typ.size > 1)
         return f"An initial state is mapped to one that is not initial in {self.name}: {shown}."
 
     def _wrong_with(self, trace: Trace) -> str:
         start, end = (self.image(trace.model, state) for state in trace.states[-2:])
-        changes = [
-            f"{one.place} from {one.before} to {one.after}" for one in changes_between(self.abstract, start, end)
-        ]
+        changes = [f"{c.place} from {c.before} to {c.after}" for c in changes_between(self.abstract, start, end)]
         return f"changes {', '.join(changes) or 'messages in transit'}, which no step of {self.name} does there"
 
 
-def _plain(of: Type, value: Any) -> Plain:
-    """A value as one of a type; a map may be one of other values."""
-    if isinstance(value, MapView) and isinstance(of, types.MapType) and value.type.keys == of.keys:
-        return tuple(_plain(of.of, value[key]) for key in of.keys)
-    return lower(of, value)
+def _plain(typ: Type, value: Any) -> Plain:
+    """Convert a value to an abstract type, elementwise for maps with the same keys."""
+    if isinstance(value, MapView) and isinstance(typ, types.MapType) and value.type.keys == typ.keys:
+        return tuple(_plain(typ.of, value[key]) for key in typ.keys)
+    return lower(typ, value)
 
 
 def step_properties_of(model: Model) -> list[Property]:
-    """The properties of steps that a model carries, refinements included."""
-    kind = type(model)
-    found = {name: EveryStep(getattr(kind, name)) for name in marked_names(kind, STEP_PROPERTY)}
-    found |= {name: Refinement(model, getattr(kind, name), one) for name, one in abstractions_of(kind).items()}
-    return [Property(name.replace("_", " "), Scope.ALWAYS, one, is_about_steps=True) for name, one in found.items()]
+    cls = type(model)
+    checks = {name: EveryStep(getattr(cls, name)) for name in marked_names(cls, STEP_PROPERTY)}
+    checks |= {name: Refinement(model, getattr(cls, name), target) for name, target in abstractions_of(cls).items()}
+    return [Property(name.replace("_", " "), Scope.ALWAYS, f, is_about_steps=True) for name, f in checks.items()]

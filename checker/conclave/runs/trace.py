@@ -1,7 +1,7 @@
-"""A trace: a run of a model, step by step, as the reference interpreter made it.
+"""Traces: runs of a model as the reference interpreter executed them.
 
-What is known of every step: its rule and arguments, the message it took off a link, what it sent, what it
-changed. A finite run may end in a fault of the model; a *lasso* is a run whose last part repeats for ever.
+Each step records its rule and arguments, the messages that it received and sent, and its changes. A finite run can end
+in a model error. A *lasso* is an infinite run: a prefix, then a loop that repeats forever.
 """
 
 from __future__ import annotations
@@ -24,7 +24,7 @@ from conclave.runs.pictures import picture, text
 
 @dataclass(frozen=True)
 class Change:
-    """One part of the state that a step changed: ``status[2]``: PARTICIPANT, then LEADER (as text)."""
+    """A part of the state that a step changed, as text: ``status[2]`` from PARTICIPANT to LEADER."""
 
     place: str
     variable: str
@@ -38,9 +38,11 @@ class Change:
 class TraceStep:
     """A step of a trace.
 
-    number: from 1. state: after the step; None where the step ran into ``fault``.
-    received: the message that the step took off a link (delivered, or for a fault of the network lost or doubled).
-    sent: what it sent, in order. actor: the party whose step it is, or None.
+    number: counts from 1.
+    state: the state after the step; None if the step ended in the model error ``fault``.
+    received: the message that the step delivered, lost or duplicated.
+    sent: the messages that it sent, in order.
+    actor: the process that takes the step, or None.
     """
 
     number: int
@@ -54,27 +56,26 @@ class TraceStep:
     actor: Plain | None
     fault: ModelFault | None = None
     output: tuple[str, ...] = ()
-    """What the code of an actor chooses, prints, logs and raises in the step, in lines."""
+    """Lines that describe what an actor's code chose, printed, logged and raised in the step."""
 
     @property
     def is_fault_of_environment(self) -> bool:
-        """Whether the environment takes the step (a crash, a loss), not the algorithm."""
+        """Whether the step is a fault, such as a crash or a loss."""
         return self.rule.kind is RuleKind.FAULT
 
     @property
     def position(self) -> Position | None:
-        """Where the rule stands in the author's file."""
         return self.rule.position
 
 
 @dataclass(frozen=True, repr=False)
 class Trace:
-    """A run: an initial state and steps. ``loop_start`` is the number of steps before the loop of a lasso.
+    """A run: an initial state and a sequence of steps.
 
-    For a lasso, the steps from number ``loop_start`` + 1 on lead back to the state before them and repeat for ever; a
-    lasso without steps in its loop (``loop_start == len(steps)``) ends in a terminal state and stays there.
-    ``remark``: what a reader should know about how the run was made, such as that its steps were reordered. ``aside``:
-    the numbers of steps that have no part in what the run is to show.
+    loop_start: for a lasso, the number of steps before the loop. The remaining steps lead back to the state before them
+        and repeat forever. If there are none, the run stays in its last state.
+    remark: a note on how the run was produced, for example that its steps were reordered.
+    aside: the numbers of the steps that are irrelevant to what the run demonstrates.
     """
 
     model: Model
@@ -99,21 +100,23 @@ class Trace:
 
     @property
     def states(self) -> tuple[State, ...]:
-        """The states of the run, the initial one first; one fewer than usual where the last step is a model error."""
+        """The states of the run, starting with the initial one. A step that ends in a model error adds none."""
         return (self.initial, *(step.state for step in self.steps if step.state is not None))
 
     @property
     def names(self) -> list[str]:
-        """The steps by name, as ``--json`` prints them."""
+        """The step labels, as ``--json`` prints them."""
         return [str(step.step) for step in self.steps]
 
     @property
     def fault(self) -> ModelFault | None:
-        """The fault of the model that the run ends in."""
+        """The model error that the run ends in, if any."""
         return self.steps[-1].fault if self.steps else None
 
     def view(self, state: State, question: str, *arguments: Any) -> Any:
-        """What a method of the model says in a state, such as ``view(s, "is_leader", 2)``; None if it has none such."""
+        """Call a method of the model in ``state``, as in ``view(s, "is_leader", 2)``; None if there is no such
+        method.
+        """
         method = getattr(type(self.model), question, None)
         if method is None:
             return None
@@ -123,8 +126,8 @@ class Trace:
     @property
     def nodes(self) -> tuple[Plain, ...]:
         """The nodes of the model, in order; empty for a model that has no ``Node``."""
-        of = node_type(self.model)
-        return () if of is None else tuple(of.values())
+        nodes = node_type(self.model)
+        return () if nodes is None else tuple(nodes.values())
 
     def __repr__(self) -> str:
         loop = "" if self.loop_start is None else f", which repeats from step {self.loop_start + 1} on"
@@ -138,29 +141,29 @@ class Trace:
 
 
 def changes_between(model: Model, before: State, after: State) -> tuple[Change, ...]:
-    """Every smallest part of the variables that differs between two states; networks are left out."""
-    found: list[Change] = []
-    for (name, of), old, new in zip(model.variables.items(), before, after, strict=True):
+    """Return the smallest parts of the variables that differ between two states, ignoring networks."""
+    changes: list[Change] = []
+    for (name, typ), old, new in zip(model.variables.items(), before, after, strict=True):
         if old != new and name not in model.networks:
-            found.extend(_differences(of, old, new, name, name, ()))
-    return tuple(found)
+            changes.extend(_differences(typ, old, new, name, name, ()))
+    return tuple(changes)
 
 
-def _differences(of: Type, old: Plain, new: Plain, place: str, variable: str, keys: tuple[Plain, ...]) -> list[Change]:
+def _differences(typ: Type, old: Plain, new: Plain, path: str, variable: str, keys: tuple[Plain, ...]) -> list[Change]:
     if old == new:
         return []
-    if isinstance(of, MapType):
+    if isinstance(typ, MapType):
         return [
             change
-            for key, x, y in zip(of.keys, old, new, strict=True)
-            for change in _differences(of.of, x, y, f"{place}[{of.domain.show(key)}]", variable, (*keys, key))
+            for key, x, y in zip(typ.keys, old, new, strict=True)
+            for change in _differences(typ.of, x, y, f"{path}[{typ.domain.show(key)}]", variable, (*keys, key))
         ]
-    if isinstance(of, RecordType) and not isinstance(of, UnionType):
+    if isinstance(typ, RecordType) and not isinstance(typ, UnionType):
         return [
             change
-            for (field, part), x, y in zip(of.fields, old, new, strict=True)
-            for change in _differences(part, x, y, f"{place}.{field}", variable, keys)
+            for (field, part), x, y in zip(typ.fields, old, new, strict=True)
+            for change in _differences(part, x, y, f"{path}.{field}", variable, keys)
         ]
-    if isinstance(of, NumberedType) and of.changes is not None:
-        return [Change(f"{place}.{name}", variable, x, y, keys) for name, x, y in of.changes(old, new)]
-    return [Change(place, variable, of.show(old), of.show(new), keys)]
+    if isinstance(typ, NumberedType) and typ.changes is not None:
+        return [Change(f"{path}.{name}", variable, x, y, keys) for name, x, y in typ.changes(old, new)]
+    return [Change(path, variable, typ.show(old), typ.show(new), keys)]

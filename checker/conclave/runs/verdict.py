@@ -1,4 +1,4 @@
-"""What an engine concludes about a property, how far that goes, and the evidence."""
+"""The results of engines: verdicts with their scope and evidence, statistics, and costs."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ if TYPE_CHECKING:
 
 
 class Outcome(Enum):
-    """The four answers."""
+    """The four possible results for a property."""
 
     HOLDS = "holds"
     VIOLATED = "violated"
@@ -36,12 +36,12 @@ class Outcome(Enum):
 
     @property
     def sign(self) -> str:
-        """A sign that tells it apart without colors."""
+        """A symbol that identifies the outcome without color."""
         return _SIGNS[self]
 
     @property
     def marked(self) -> str:
-        """The sign and the words."""
+        """The symbol followed by the name."""
         return f"{self.sign} {self.value}"
 
 
@@ -49,18 +49,20 @@ _SIGNS = {Outcome.HOLDS: "✓", Outcome.VIOLATED: "✗", Outcome.UNKNOWN: "?", O
 
 
 WHAT = ("messages", "steps", "all messages", "all steps")
-"""What may be counted of runs: until a leader is agreed on, and in all."""
+"""The quantities that can be counted: until agreement on a leader, or ("all") until a run ends."""
 
 
 @dataclass(frozen=True, repr=False)
 class Verdict:
-    """The answer of one engine about one property of one configuration.
+    """The result of one engine for one property of one configuration.
 
-    property: its name; doc: what it says. scope: how far the answer goes, in words ("all interleavings, n=4, at most 1
-    crash, 1 204 331 states, exhaustive"). reason: for a violation one sentence what is wrong, for an unknown what
-    stopped the engine and how to go on, for a model error what went wrong. why: what made a violation possible.
-    position: the line to look at, if there is one. vacuous: why a property that holds says nothing, or None.
-    certificate: a file that proves the answer.
+    property: the property's name; ``doc`` is its docstring.
+    scope: what was covered, such as "all interleavings, n=4, at most 1 crash, 1 204 331 states, exhaustive".
+    reason: describes the violation or the model error; for unknown, what stopped the engine and how to continue.
+    why: what made a violation possible.
+    position: the relevant source line, if any.
+    vacuous: why the property holds only vacuously, or None.
+    certificate: a file that proves the verdict.
     """
 
     property: str
@@ -76,26 +78,26 @@ class Verdict:
     certificate: Path | None = None
     seconds: float = 0.0
     depth: int | None = None
-    """Up to how many steps all runs were searched for a violation, where that is not all."""
+    """For a bounded search, the length up to which all runs were searched."""
     is_shortest: bool = True
-    """Whether no run to a violation is shorter than the one that is shown."""
+    """Whether the counterexample is a shortest one."""
     horizon: str = ""
-    """The bounds of the model that cut runs short (see ``within``): what holds does so up to there."""
+    """The model bounds that cut runs short (see ``within``). The property holds only up to them."""
     overflow: Overflow | None = None
-    """The model error, if it is that a size does not suffice."""
+    """The model error, if it is the overflow of a size."""
 
     @builtins.property
     def has_witness(self) -> bool:
-        """Whether its run shows that the property holds: see ``reachable``."""
+        """Whether the trace is a witness that the property holds; see ``reachable``."""
         return self.outcome is Outcome.HOLDS and self.trace is not None
 
     @builtins.property
     def is_final(self) -> bool:
-        """Whether more time or memory would change nothing: what is unknown with a run is so because of the horizon."""
+        """Whether more time or memory would change nothing. An unknown with a trace is due to the horizon."""
         return self.outcome is not Outcome.UNKNOWN or self.trace is not None
 
     def __bool__(self) -> NoReturn:
-        """``assert run.verdict(name)`` would pass whatever the answer is."""
+        """Raise, since ``assert run.verdict(name)`` would otherwise always pass."""
         raise UsageError(f"{self!r} is neither true nor false: compare its outcome, or ask for the run's .violated")
 
     def __repr__(self) -> str:
@@ -107,14 +109,15 @@ class Verdict:
 
 
 AT_FIRST = "is true in every initial state"
-"""Why a property holds vacuously that claims what there is from the start: the end of the reason."""
+"""The end of the vacuity reason for a property whose goal already holds initially."""
 
 
 @dataclass(frozen=True)
 class Judge:
-    """Who answers, and how far the answers go: makes the verdicts of an engine about a configuration.
+    """Builds the verdicts of one engine for one configuration, all with the same scope.
 
-    finds_shortest: whether no run to a violation is shorter than the one that it shows. horizon: see ``Verdict``.
+    finds_shortest: whether the engine's counterexamples are shortest ones.
+    horizon: see ``Verdict``.
     """
 
     engine: str
@@ -122,16 +125,16 @@ class Judge:
     finds_shortest: bool = True
     horizon: str = ""
 
-    def says(self, one: Property | TemporalProperty, outcome: Outcome, reason: str = "", **evidence: Any) -> Verdict:
-        """The verdict about a property; evidence: further fields of it."""
-        if isinstance(one, Property) and one.is_witness:
+    def says(self, prop: Property | TemporalProperty, outcome: Outcome, reason: str = "", **evidence: Any) -> Verdict:
+        """Return the verdict for ``prop``. ``evidence`` sets further fields of it."""
+        if isinstance(prop, Property) and prop.is_witness:
             outcome, reason = self._of_witness(outcome, reason)
         return Verdict(
-            one.name,
+            prop.name,
             outcome,
             f"{self.scope}, up to the horizon: {self.horizon}" if self.horizon else self.scope,
             self.engine,
-            one.doc,
+            prop.doc,
             reason=reason,
             is_shortest=self.finds_shortest,
             horizon=self.horizon,
@@ -139,24 +142,24 @@ class Judge:
         )
 
     def _of_witness(self, outcome: Outcome, reason: str) -> tuple[Outcome, str]:
-        """Whether a state is reachable, given the answer about the invariant that it is not."""
+        """Convert the result for the invariant "never the goal" to the result for the goal's reachability."""
         if outcome is Outcome.HOLDS and self.horizon:
             return Outcome.UNKNOWN, "not reached before the horizon; widen the bound of the model"
         if outcome is Outcome.HOLDS:
             return Outcome.VIOLATED, "no run reaches such a state"
         return Outcome.HOLDS if outcome is Outcome.VIOLATED else outcome, reason.replace("no violation", "no witness")
 
-    def failed(self, one: Property | TemporalProperty, fault: ModelFault, trace: Trace, about: str = "") -> Verdict:
-        """The verdict that a run comes to a model error. about: words before what is wrong."""
-        overflow, reason = fault if isinstance(fault, Overflow) else None, f"{about}{fault.problem}"
+    def failed(self, prop: Property | TemporalProperty, error: ModelFault, trace: Trace, prefix: str = "") -> Verdict:
+        """Return the verdict for a run that ends in ``error``. ``prefix`` precedes the error message."""
+        overflow, reason = error if isinstance(error, Overflow) else None, f"{prefix}{error.problem}"
         if overflow is not None and not overflow.size.is_open:
             reason += f"; leave {overflow.size.keyword}= out, and Conclave finds the room that is needed"
-        return self.says(one, Outcome.MODEL_ERROR, reason, trace=trace, position=fault.position, overflow=overflow)
+        return self.says(prop, Outcome.MODEL_ERROR, reason, trace=trace, position=error.position, overflow=overflow)
 
 
 @dataclass(frozen=True)
 class RuleFigures:
-    """How often a rule was enabled (states in which some instance was), taken (transitions), and found new states."""
+    """Counts for one rule: states in which it is ``enabled``, transitions ``taken``, and ``fresh`` states found."""
 
     name: str
     enabled: int
@@ -168,9 +171,11 @@ class RuleFigures:
 
 @dataclass(frozen=True)
 class Figures:
-    """The size of an explored state space.
+    """The size of an explored state space, and the cost of exploring it.
 
-    memory: bytes. seconds: of the search; total: from the model to the verdicts.
+    memory: in bytes.
+    seconds: the duration of the search.
+    total: the seconds from loading the model to the verdicts.
     """
 
     states: int
@@ -183,24 +188,24 @@ class Figures:
     total: float
     complete: bool
     bits: int = 0
-    """Bits of a packed state."""
+    """Size of a packed state."""
     on_disk: int = 0
-    """Bytes of the files that the states are in, if they are."""
+    """Bytes of the state files, for a search on disk."""
     resumed: int | None = None
-    """The states that were known from a checkpoint, if the search went on from one."""
+    """Number of states loaded from a checkpoint, if the search was resumed."""
     representatives: int | None = None
-    """The states that were looked at, if each stood for all that differ from it in the names of nodes alone."""
+    """Number of orbit representatives that were explored, under symmetry reduction."""
     initial: int = 1
-    """The initial states."""
+    """Number of initial states."""
 
 
 @dataclass(frozen=True)
 class Bound:
-    """The most or the fewest of something that runs of some kind take.
+    """The exact minimum or maximum of a quantity over a set of runs.
 
-    value: exact, over all such runs; None where there is no such run, or no bound. trace: a run that attains it, or one
-    that goes round for ever. fair: whether an unbounded run is a fair one; if not, every fair run takes finitely many,
-    but no number bounds them all.
+    value: None if there is no such run, or the quantity is unbounded.
+    trace: a run that attains the value, or a lasso if it is unbounded.
+    fair: whether that lasso is fair. If not, the quantity is finite in each fair run, but has no common bound.
     """
 
     value: int | None
@@ -216,11 +221,13 @@ class Bound:
 
 @dataclass(frozen=True)
 class Cost:
-    """How many messages (or steps) runs take until a goal is first reached, or until they end.
+    """The number of messages or steps until a run first reaches a goal, or until it ends.
 
-    what: ``messages`` or ``steps``; ``all messages`` or ``all steps`` where runs are followed to their ends. until: the
-    goal, in words. fewest: of the runs that reach it. most: of all runs, whether they reach it or not. fewest_in_vain,
-    most_in_vain: of the runs that end without.
+    what: ``messages`` or ``steps``; ``all messages`` or ``all steps`` if runs are followed to their end.
+    until: describes the goal.
+    fewest: over the runs that reach the goal.
+    most: over all runs.
+    fewest_in_vain: over the runs that end without reaching the goal; likewise ``most_in_vain``.
     """
 
     what: str
@@ -233,32 +240,32 @@ class Cost:
 
 @dataclass(frozen=True, repr=False)
 class Run:
-    """The outcome of checking one configuration of a model: a verdict for each property, sizes, rules."""
+    """The result of checking one configuration of a model: a verdict for each property, and statistics."""
 
     model: Model
     name: str
-    """The name under which the model was asked for."""
+    """The name under which the model was requested."""
     parameters: dict[str, str]
-    """The parameters that differ from their defaults, as one writes them on a command line; ``n`` always."""
+    """``n`` and the parameters with non-default values, in command-line syntax."""
     verdicts: tuple[Verdict, ...]
     figures: Figures | None = None
     rules: tuple[RuleFigures, ...] = ()
     notes: tuple[str, ...] = field(default=())
-    """What a reader should know besides, such as rules that were never enabled."""
+    """Additional remarks, such as rules that were never enabled."""
     costs: tuple[Cost, ...] = field(default=())
-    """How many messages and steps runs take, where that was asked for."""
+    """Bounds on messages and steps, if they were requested."""
     chances: Chances | None = None
-    """How likely a leader is agreed on and how soon, where that was asked for."""
+    """The probability and expected cost of agreeing on a leader, if they were requested."""
     interrupted: bool = False
-    """Whether somebody stopped the work before its end."""
+    """Whether the user interrupted the check."""
     left_out: Mapping[str, str] = field(default_factory=dict)
-    """Properties that are not asked with these parameters, and what is lacking."""
+    """The reason for each property that is not checked with these parameters."""
     sizes: tuple[str, ...] = ()
-    """The sizes that the author has left open, with values that suffice: "net capacity=4"."""
+    """The model's open sizes, with sufficient values: "net capacity=4"."""
     warnings: tuple[ModelWarning, ...] = ()
-    """Why the verdicts may be about something other than the author of the model meant."""
+    """Signs that the model may not mean what its author intended."""
     unreached: tuple[UnreachedLines, ...] = ()
-    """After a complete search, the lines of the author's rules that no reachable step ran."""
+    """After a complete search, the lines of the model's rules that no reachable step executed."""
 
     @property
     def holds(self) -> bool:
@@ -266,49 +273,49 @@ class Run:
         return all(verdict.outcome is Outcome.HOLDS for verdict in self.verdicts)
 
     def __bool__(self) -> NoReturn:
-        """``assert check(...)`` would pass whatever is found."""
+        """Raise, since ``assert check(...)`` would otherwise always pass."""
         raise UsageError(f"{self!r} is neither true nor false: ask .holds, or write assert_holds(...) in a test")
 
     @property
     def remarks(self) -> list[str]:
-        """The notes, and which properties were left out."""
+        """The notes, the unreached lines, the inferred sizes, and the properties that were not checked."""
         names: dict[str, list[str]] = {}
-        for name, why in self.left_out.items():
-            names.setdefault(why, []).append(name)
+        for name, reason in self.left_out.items():
+            names.setdefault(reason, []).append(name)
         return [
             *self.notes,
             *([coverage_note(self.unreached)] if self.unreached else []),
             *([f"sizes that suffice: {', '.join(self.sizes)}"] if self.sizes else []),
-            *(f"not checked ({why}): {', '.join(of)}" for why, of in names.items()),
+            *(f"not checked ({reason}): {', '.join(group)}" for reason, group in names.items()),
         ]
 
     def verdict(self, name: str) -> Verdict:
-        """The verdict about a property; raises ``KeyError`` where there is none."""
+        """Return the verdict for a property; raise ``KeyError`` if there is none."""
         for verdict in self.verdicts:
             if verdict.property == plain(name):
                 return verdict
-        raise KeyError(f"no verdict about {name}: there are {', '.join(one.property for one in self.verdicts)}")
+        raise KeyError(f"no verdict about {name}: there are {', '.join(v.property for v in self.verdicts)}")
 
     @property
     def title(self) -> str:
-        """The configuration in a line: ``bully n=3 crashes=1``."""
+        """The configuration as text: ``bully n=3 crashes=1``."""
         return titled(self.name, self.parameters)
 
     @property
     def violated(self) -> dict[str, Verdict]:
-        """The verdicts about what is violated, by property."""
+        """The verdicts of the violated properties, by name."""
         return {verdict.property: verdict for verdict in self.verdicts if verdict.outcome is Outcome.VIOLATED}
 
     @property
     def with_traces(self) -> list[Verdict]:
-        """The verdicts that have a run to show, counterexamples before witnesses."""
-        return sorted((one for one in self.verdicts if one.trace is not None), key=lambda one: one.has_witness)
+        """The verdicts that have a trace, counterexamples before witnesses."""
+        return sorted((v for v in self.verdicts if v.trace is not None), key=lambda v: v.has_witness)
 
     def __repr__(self) -> str:
         count = Counter(verdict.outcome for verdict in self.verdicts)
-        words = ", ".join(f"{number} {outcome.value}" for outcome, number in count.items())
+        summary = ", ".join(f"{number} {outcome.value}" for outcome, number in count.items())
         warned = f", {plural(len(self.warnings), 'warning')}" if self.warnings else ""
-        return f"<{self.title}: {words}{warned}>"
+        return f"<{self.title}: {summary}{warned}>"
 
     def _repr_html_(self) -> str | None:
         return picture(self)

@@ -1,4 +1,4 @@
-"""The words that every report uses for nodes, messages, steps and values of a model."""
+"""Formats nodes, messages, steps and values, in the same way for all reports."""
 
 from __future__ import annotations
 
@@ -19,78 +19,75 @@ from conclave.runs.trace import Trace, TraceStep
 
 
 def printable(text: str) -> str:
-    """The text with every control character spelled out, so that no name of a model can steer a terminal."""
+    """Escape control characters, so that names in a model cannot inject terminal commands."""
     if text.isprintable():
         return text
     return "".join(c if c.isprintable() or c in _SPACES else c.encode("unicode_escape").decode() for c in text)
 
 
 _SPACES = "\n\u00a0\u202f"
-"""Those that Python does not call printable, and that people paste: the last two do not break."""
+"""The newline and two no-break spaces, which are harmless although ``str.isprintable`` rejects them."""
 
 
 def doc_words(doc: str) -> str:
-    """The first paragraph of a docstring in one line, without the quotes that mark names in it."""
+    """Return the first paragraph of a docstring as one line, without backquotes."""
     return printable(" ".join(doc.split("\n\n")[0].split()).replace("``", ""))
 
 
-def place_words(place: Position) -> str:
-    """``models/bully.py:31``; the file's name alone where it lies outside the working directory."""
-    path = Path(place.file)
+def place_words(position: Position) -> str:
+    """Format as ``models/bully.py:31``, or with the bare file name outside the working directory."""
+    path = Path(position.file)
     try:
-        return f"{path.resolve().relative_to(Path.cwd())}:{place.line}"
+        return f"{path.resolve().relative_to(Path.cwd())}:{position.line}"
     except ValueError:
-        return f"{path.name}:{place.line}"
+        return f"{path.name}:{position.line}"
 
 
 def node_name(model: Model, node: Plain) -> str:
-    """What a node or another party is called: ``node 2``, ``server 0``; one with a name of its own by that alone."""
+    """Return a party's display name: ``node 2``, ``server 0``, or its own name if it has one."""
     types = party_types(model)
-    if isinstance(node, Enum) or any(isinstance(of, PartyType) and is_one_of(of, node) for _, of in types):
+    if isinstance(node, Enum) or any(isinstance(typ, PartyType) and is_one_of(typ, node) for _, typ in types):
         return short_node_name(model, node)
-    words = [word for word, of in types if is_one_of(of, node)]
-    kind = "node" if "node" in words or not words else " / ".join(dict.fromkeys(words))
+    nouns = [noun for noun, typ in types if is_one_of(typ, node)]
+    kind = "node" if "node" in nouns or not nouns else " / ".join(dict.fromkeys(nouns))
     return printable(f"{kind} {short_node_name(model, node)}")
 
 
 def short_node_name(model: Model, node: Plain) -> str:
-    """The node or other party in the fewest words: ``2``, or its own name, where nobody else has the same."""
+    """Return a party's shortest unambiguous name: ``2``, or its own name."""
     types = party_types(model)
-    word, of = next(((word, of) for word, of in types if is_one_of(of, node)), ("", None))
-    if of is None:
+    noun, typ = next(((noun, typ) for noun, typ in types if is_one_of(typ, node)), ("", None))
+    if typ is None:
         return printable(str(node))
     namesakes = [
-        other
-        for _, other in types
-        if isinstance(other, EnumType) and other != of and of.show(node) in other.of.__members__
+        enum
+        for _, enum in types
+        if isinstance(enum, EnumType) and enum != typ and typ.show(node) in enum.of.__members__
     ]
-    return printable(f"{word} {of.show(node)}" if namesakes else of.show(node))
+    return printable(f"{noun} {typ.show(node)}" if namesakes else typ.show(node))
 
 
 def content_words(model: Model, message: Message) -> str:
-    """What a message says: ``ELECTION, who=2`` for a record (parts that are none are left out)."""
+    """Format a message's content, such as ``ELECTION, who=2`` for a record."""
     return printable(value_words(model.networks[message.network].carries, message.content))
 
 
-def value_words(of: Type, value: Plain) -> str:
-    """A value without brackets where it is a record: names of enum members stand for themselves.
-
-    Parts of a record that are none, or can have one value only, are left out.
-    """
-    if not isinstance(of, RecordType) or isinstance(of, ClassType | UnionType):
-        return of.show(value)
+def value_words(typ: Type, value: Plain) -> str:
+    """Format a value. A record has no brackets, no names for enum fields, and no fields that are None or constant."""
+    if not isinstance(typ, RecordType) or isinstance(typ, ClassType | UnionType):
+        return typ.show(value)
     parts = []
-    for (name, part), held in zip(of.fields, value, strict=True):
-        if (held is None and isinstance(part, OptionalType)) or part.size == 1:
+    for (name, part), field_value in zip(typ.fields, value, strict=True):
+        if (field_value is None and isinstance(part, OptionalType)) or part.size == 1:
             continue
         inner = part.of if isinstance(part, OptionalType) else part
-        parts.append(part.show(held) if isinstance(inner, EnumType) else f"{name}={part.show(held)}")
+        parts.append(part.show(field_value) if isinstance(inner, EnumType) else f"{name}={part.show(field_value)}")
     return ", ".join(parts) or "(nothing)"
 
 
 def step_words(model: Model, step: TraceStep) -> str:
-    """The step as a call; for a step on a message, the message is told in words: ``on_vote(i=0) takes 3 from 2``."""
-    arguments = [one for one in step.step.arguments if one.is_told]
+    """Format a step as a call, followed by the message that it receives: ``on_vote(i=0) takes 3 from 2``."""
+    arguments = [a for a in step.step.arguments if a.is_told]
     if step.received is None:
         return printable(f"{step.step.rule}({', '.join(str(a) for a in arguments)})")
     source = short_node_name(model, step.received.source)
@@ -103,7 +100,7 @@ def step_words(model: Model, step: TraceStep) -> str:
 
 
 def budget_names(model: Model) -> frozenset[str]:
-    """The variables that only count how many faults are left: what a reader of a run need not be told."""
+    """Return the variables that only count the remaining faults, which reports omit."""
     faults = (
         "crashes",
         "restarts",
@@ -118,36 +115,35 @@ def budget_names(model: Model) -> frozenset[str]:
         "party_restarts",
     )
     shared = {f"{fault}_left" for fault in faults}
-    of_links = {f"{name}_{fault}_left" for name in model.networks for fault in ("losses", "duplicates")}
-    return frozenset((shared | of_links) & model.variables.keys())
+    per_link = {f"{name}_{fault}_left" for name in model.networks for fault in ("losses", "duplicates")}
+    return frozenset((shared | per_link) & model.variables.keys())
 
 
 def kind_words(step: TraceStep) -> str:
-    """Who takes the step, where it is not the algorithm."""
     return "fault" if step.rule.kind is RuleKind.FAULT else ""
 
 
 def sent_words(model: Model, message: Message) -> str:
-    """``sends 3 to 2``, and whether it vanishes, since the target is down or out of reach."""
+    """Format as ``sends 3 to 2``, with a note if the target is down or unreachable."""
     text = f"sends {content_words(model, message)} to {short_node_name(model, message.target)}"
     return f"{text} (lost: the receiver is down or unreachable)" if message.vanished else text
 
 
-def variable_words(of: Type, value: Plain) -> str:
-    """The value of a variable, briefly: a map whose elements are alike is told once."""
-    if isinstance(of, MapType) and len(value) > 1:
-        parts = [variable_words(of.of, part) for part in value]
+def variable_words(typ: Type, value: Plain) -> str:
+    """Format a variable's value, abbreviating a map whose elements are all equal."""
+    if isinstance(typ, MapType) and len(value) > 1:
+        parts = [variable_words(typ.of, part) for part in value]
         if len(set(parts)) == 1:
             return f"all {parts[0]}" if not parts[0].startswith("all ") else parts[0]
         parts = [f"({part})" if ": " in part else part for part in parts]
-        return ", ".join(f"{of.domain.show(key)}: {part}" for key, part in zip(of.keys, parts, strict=True))
-    if isinstance(of, MapType) and value:
-        return variable_words(of.of, value[0])
-    return of.show(value)
+        return ", ".join(f"{typ.domain.show(key)}: {part}" for key, part in zip(typ.keys, parts, strict=True))
+    if isinstance(typ, MapType) and value:
+        return variable_words(typ.of, value[0])
+    return typ.show(value)
 
 
 def environment_names(model: Model) -> set[str]:
-    """The variables that a model has from the language, such as ``paused``: at first nothing is wrong with them."""
+    """Return the variables that a model inherits from the environment, such as ``paused``."""
     return {
         name
         for base in type(model).__mro__
@@ -158,30 +154,30 @@ def environment_names(model: Model) -> set[str]:
 
 
 def initial_lines(trace: Trace) -> list[tuple[str, str]]:
-    """Name and value of what is worth knowing of the initial state.
+    """Return the names and formatted values of the variables that matter in the initial state.
 
-    Left out is a variable that starts at the first value of its type in every initial state, if it never changes in the
-    run and no step depends on it; and what only counts faults. Of a run without steps, all else is told.
+    Fault counters are omitted. So is a variable that always starts at its default value, if no step changes it or
+    depends on it, unless the run has no steps.
     """
     model = trace.model
-    passed = budget_names(model) | model.networks.keys()
-    changing = {change.variable for step in trace for change in step.changes}
+    hidden = budget_names(model) | model.networks.keys()
+    relevant = {change.variable for step in trace for change in step.changes}
     if not trace.steps:
-        changing = set(model.variables)
-    quiet = model.variables.keys() - passed - changing - environment_names(model)
-    changing |= needed_values(trace, quiet)
+        relevant = set(model.variables)
+    unchanged = model.variables.keys() - hidden - relevant - environment_names(model)
+    relevant |= needed_values(trace, unchanged)
     lines = []
-    for (name, of), value in zip(model.variables.items(), trace.initial, strict=True):
-        starts = model.initial_values[name]
-        is_plain = starts.kind is InitialKind.LISTED and starts.listed == (of.first,)
-        if name not in passed and (name in changing or not is_plain):
-            lines.append((printable(name), printable(variable_words(of, value))))
+    for (name, typ), value in zip(model.variables.items(), trace.initial, strict=True):
+        initial = model.initial_values[name]
+        is_default = initial.kind is InitialKind.LISTED and initial.listed == (typ.first,)
+        if name not in hidden and (name in relevant or not is_default):
+            lines.append((printable(name), printable(variable_words(typ, value))))
     return lines
 
 
 def links_in_use(model: Model, state: State) -> list[tuple[str, str, str]]:
-    """Each link that holds messages: its network, ``0 → 1``, and the messages, the next one first."""
-    found = []
+    """Return each non-empty link as its network, ``0 → 1``, and its messages in delivery order."""
+    rows = []
     values = dict(zip(model.variables, state, strict=True))
     for name, links in model.networks.items():
         for source, row in zip(links.node, values[name], strict=True):
@@ -189,25 +185,24 @@ def links_in_use(model: Model, state: State) -> list[tuple[str, str, str]]:
                 if queue:
                     link = f"{links.node.show(source)} → {links.node.show(target)}"
                     content = "; ".join(value_words(links.carries, message) for message in queue)
-                    found.append((printable(name), printable(link), printable(content)))
-    return found
+                    rows.append((printable(name), printable(link), printable(content)))
+    return rows
 
 
 def listed(names: Iterable[object]) -> str:
-    """``promised, phase and vote``."""
-    words = [str(name) for name in names]
-    return " and ".join(filter(None, [", ".join(words[:-1]), *words[-1:]]))
+    """Format as ``promised, phase and vote``."""
+    items = [str(name) for name in names]
+    return " and ".join(filter(None, [", ".join(items[:-1]), *items[-1:]]))
 
 
 def aside_words(trace: Trace) -> str:
-    """Which steps have no part in what the run shows; empty where all have."""
-    is_one = len(trace.aside) == 1
-    steps = f"step{'' if is_one else 's'} {listed(sorted(trace.aside))}"
-    return f"{steps} {'has' if is_one else 'have'} no part in this"
+    is_single = len(trace.aside) == 1
+    steps = f"step{'' if is_single else 's'} {listed(sorted(trace.aside))}"
+    return f"{steps} {'has' if is_single else 'have'} no part in this"
 
 
 def loop_words(trace: Trace) -> str:
-    """How a lasso ends; empty for a run that is finite."""
+    """Describe how a lasso ends; empty for a finite run."""
     if trace.loop_start is None:
         return ""
     if trace.loop_start == len(trace):
