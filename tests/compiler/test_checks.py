@@ -23,7 +23,7 @@ class Room(Model):
         return sum(self.inside[i] for i in self.Node) <= 1
 
 
-def test_a_property_that_nothing_asks_is_told() -> None:
+def test_an_unchecked_predicate_is_reported() -> None:
     assert list(check(Room).left_out) == ["one at a time"]
     assert "@invariant" in check(Room).left_out["one at a time"]
     assert not check(Room, properties="no model error").left_out

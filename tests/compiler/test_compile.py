@@ -59,7 +59,7 @@ def variable_names(system: TransitionSystem) -> set[str]:
     return {system.cells[number].name for number in system.variable_cells}
 
 
-def test_what_never_changes_costs_nothing() -> None:
+def test_cells_that_never_change_are_constants() -> None:
     system = compile_model(Relay())
     assert variable_names(system) == {"changing[1]", "changing[2]", "free", "net[0][1]", "net[1][2]"}
     named = {system.cells[number].name: value for number, value in system.constants.items()}
@@ -84,7 +84,7 @@ def test_instances_that_are_never_enabled_are_left_out() -> None:
     assert system.labels == 4
 
 
-def test_cells_know_their_kind() -> None:
+def test_cells_know_their_sort() -> None:
     kinds = {cell.name: cell.kind for cell in compile_model(Relay()).cells}
     assert (kinds["free"], kinds["changing[0]"], kinds["net[0][1]"]) == (Kind.BOOL, Kind.INT, Kind.FIFO)
 
@@ -179,7 +179,7 @@ class Checked(Model):
             self.o = None
 
 
-def test_checks_say_what_and_where() -> None:
+def test_checks_have_a_message_and_a_position() -> None:
     system = compile_model(Checked())
     found = {
         (check.problem, check.position.line if check.position else 0) for i in system.instances for check in i.checks
@@ -205,7 +205,7 @@ def test_predicates_may_take_arguments_and_be_compiled_later() -> None:
         assert [bool(value) for value in values] == [cells[0] < 3, cells == (2, 0)]
 
 
-def test_predicates_that_can_go_wrong() -> None:
+def test_predicates_with_model_errors() -> None:
     system = compile_model(Checked(), [prop(lambda m: 1 // m.x > 0)])
     assert [predicate_values(system, (x, 0)) for x in range(3)] == [[None], [True], [False]]
 

@@ -253,7 +253,7 @@ def test_equal_expressions_are_one_object() -> None:
     assert t.int(3) is t.int(3)
 
 
-def test_what_is_known_is_known() -> None:
+def test_constant_folding() -> None:
     t = Terms()
     x, y = t.cell(0, 0, 3, Kind.INT), t.cell(1, 4, 5, Kind.INT)
     p, q = t.cell(2, 0, 1, Kind.BOOL), t.cell(3, 0, 1, Kind.BOOL)

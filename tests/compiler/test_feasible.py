@@ -55,13 +55,13 @@ def test_a_model_that_takes_minutes_to_compile(monkeypatch: pytest.MonkeyPatch, 
 
 
 @pytest.mark.parametrize(("n", "seconds"), [(50, None), (50, 0.3), (300, None)])
-def test_links_with_room_for_billions_of_messages(n: int, seconds: float | None) -> None:
+def test_links_with_a_capacity_of_billions(n: int, seconds: float | None) -> None:
     """The room doubles with each node: nobody has the memory to list it, whatever time there is."""
     with pytest.raises(UsageError, match=r"room for more than 1 000 000 numbers.* the largest n that would do is n=13"):
         check(Bully, n=n, seconds=seconds)
 
 
-def test_who_gives_a_time_may_wait() -> None:
+def test_a_time_limit_disables_the_estimate() -> None:
     model = Bully(n=3)
     with feasible(model, [], Deadline(1000.0)):
         compile_model(model, [])

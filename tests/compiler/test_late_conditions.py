@@ -108,7 +108,7 @@ def test_assertions_are_back_after_a_disabled_step() -> None:
         at_most(2, 1)
 
 
-def test_a_condition_on_a_number_that_there_is_no_room_for_is_refused() -> None:
+def test_a_guard_on_a_truncated_counter_is_refused() -> None:
     class M(Model):
         Term = Counter(spread=1)
         term = Map(Range(2), Term)
@@ -134,7 +134,7 @@ class Base(Model):
         self.term[i] += 1
 
 
-def test_a_variant_declares_a_number_anew_for_all_that_has_it() -> None:
+def test_a_variant_redeclares_a_counter_for_all_its_variables() -> None:
     class Wide(Base):
         Term = Counter(spread=2)
         high = Var(Term)

@@ -122,7 +122,7 @@ def test_compiled_as_interpreted(environment: dict[str, Any]) -> None:
 
 
 @pytest.mark.parametrize("environment", ENVIRONMENTS, ids=str)
-def test_the_numbers_themselves_lead_to_the_same_states(environment: dict[str, Any]) -> None:
+def test_unnormalized_counters_lead_to_the_same_states(environment: dict[str, Any]) -> None:
     """``with_real_numbers`` demands that of each step."""
     grown = 0
     for seed in range(cases(12)):
@@ -152,7 +152,7 @@ class Alone(Crashes):
         self.term[i] += 1
 
 
-def test_random_models_with_endless_numbers() -> None:
+def test_random_models_with_unbounded_counters() -> None:
     """Every way to go through them finds the same: see ``tests/test_random_models.py``."""
     total: Counts[str] = Counts()
     for seed in range(cases(20)):
@@ -161,7 +161,7 @@ def test_random_models_with_endless_numbers() -> None:
     assert total["refused"] < 3
 
 
-def test_who_is_down_for_good_holds_nothing_back() -> None:
+def test_dead_counters_do_not_hold_back_normalization() -> None:
     problem, figures = difference(Alone(n=2, crashes=1), [], most=300)
     assert not problem
     # both up: one of them is at 0, the other at 0, 1 or 2; then one is down, and the other is the lowest
@@ -174,7 +174,7 @@ def refused(kind: type[Model]) -> str:
     return str(caught.value)
 
 
-def test_a_single_number_means_nothing() -> None:
+def test_the_absolute_value_of_a_counter_is_refused() -> None:
     class Base(Model):
         Term = Counter(spread=2)
         x = Var(Term)

@@ -325,7 +325,7 @@ def test_the_mistakes_of_all_rules_are_named_at_once() -> None:
     assert "1 is no value of Status\n    write a member: Status.IDLE" in text
 
 
-def test_a_method_that_is_left_to_the_model() -> None:
+def test_an_abstract_method() -> None:
     source = body("@rule\ndef go(self):\n    pass\n@invariant\ndef p(self):\n    return self.is_leader(0)\n")
     source = source.replace("class M(Model):", "class M(Election):").replace('    n = Param(3, "nodes")\n', "")
     source = source.replace("    Node = Range(n)\n", "    Node = Election.Node\n")
@@ -349,7 +349,7 @@ class Vague(Election):
         return self.leader[i] is not None
 
 
-def test_a_mistake_that_shows_in_a_claim_is_one_of_the_model() -> None:
+def test_a_mistake_in_a_shipped_property_is_blamed_on_the_model() -> None:
     words = r"a value of Bool is never equal to 0, in m\.leader_of\(i\) == j.* \(line \d+ of election\.py\)"
     with pytest.raises(ModelMistake, match=words) as caught:
         compile_model(Vague(), properties_in(election))

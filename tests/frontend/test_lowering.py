@@ -28,7 +28,7 @@ def junctions(a, b):
     return None
 
 
-def test_only_a_test_asks_for_the_truth_of_operands() -> None:
+def test_operands_become_conditions_only_in_a_test() -> None:
     asked, returned = (one for one in lower(junctions).nodes if isinstance(one, core.Junction))
     assert [type(one) for one in asked.operands] == [core.Truth] * 2
     assert [type(one) for one in returned.operands] == [core.Local] * 2

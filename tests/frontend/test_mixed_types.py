@@ -95,7 +95,7 @@ def test_a_statement_that_is_accepted_with_a_value_does_what_it_does_in_the_inte
         "self.out = frozenset(self.s) in {frozenset(), frozenset({1})} and 1 or 2",
     ],
 )
-def test_what_goes_wrong_in_some_states_or_none_does_so_in_python(body: str) -> None:
+def test_model_errors_match_exceptions_in_python(body: str) -> None:
     assert compare(body, states=20).steps
 
 

@@ -22,7 +22,7 @@ PAIR = (lambda x: x + 1, lambda x: x + 2)
 ALIKE = [lambda x: x, lambda x: x]
 
 
-def test_lambdas_of_one_line_are_told_apart() -> None:
+def test_lambdas_on_one_line_are_distinguished() -> None:
     columns = [source_of(function).tree.body.right.value for function in PAIR]  # type: ignore[union-attr]
     assert columns == [1, 2]
     assert source_of(ALIKE[0]).tree is not source_of(ALIKE[1]).tree

@@ -1,6 +1,6 @@
-"""Branch coverage as decision trees, which tell from a state which branches of the author's code a step takes there.
+"""Branch coverage as decision trees, which map a state to the branches of the model's code that a step takes.
 
-The trees are made from execution logs (``execution_log.py``). ``native/probes.py`` compiles them into the search.
+The trees are built from execution logs (``execution_log.py``). ``native/probes.py`` compiles them into the search.
 """
 
 from __future__ import annotations
@@ -65,15 +65,13 @@ class BranchGroup(NamedTuple):
 
 
 class Branches:
-    """Finds the branches in the logs of one transition system."""
-
     def __init__(self) -> None:
         self._paths: dict[int, dict[tuple[Expr, Path], list[Branch]]] = {}
         self._is_cheap = cache(lambda condition: len(all_below([condition])) <= _CHEAP)
         self._literals = cache(_literals)
 
     def of_transitions(self, instances: Iterable[tuple[int, Instance]]) -> list[BranchGroup]:
-        """The branches that the instances of a rule take. The trees assume that the guard of the instance holds."""
+        """Return the branches of a rule's instances. Each tree assumes that its instance's guard holds."""
         occurrences: list[tuple[int, Path, Sequence[Branch]]] = []
         for index, instance in instances:
             assumed = dict(self._literals(instance.guard))
@@ -84,10 +82,10 @@ class Branches:
         return _groups(occurrences)
 
     def of_disabled_steps(self, executions: Iterable[tuple[int, RuleExecution]]) -> list[BranchGroup]:
-        """The branches that end in a guard that fails, so that no transition takes them.
+        """Return the branches that end in a false guard, which no transition covers.
 
-        They are evaluated in every state. So expensive conditions are left out, and so are the last instances of a
-        rule that has many such branches.
+        These are evaluated in every state. To limit the cost, expensive conditions are skipped, and so are the last
+        instances of a rule with many such branches.
         """
         occurrences: list[tuple[int, Path, Sequence[Branch]]] = []
         for index, execution in executions:
@@ -99,26 +97,26 @@ class Branches:
                     continue
                 is_excluded = execution.guard.is_const or _simplified(path, assumed) is None
                 if is_excluded or any(isinstance(node, Builtin) and side is False for node, side in branches):
-                    whole = _simplified((*self._literals(enabled), *path), {})
-                    if whole and all(self._is_cheap(condition) for condition, _ in whole):
-                        occurrences.append((index, whole, branches))
+                    full_path = _simplified((*self._literals(enabled), *path), {})
+                    if full_path and all(self._is_cheap(condition) for condition, _ in full_path):
+                        occurrences.append((index, full_path, branches))
         return _groups(occurrences)
 
     def of_predicate(self, predicate: Predicate, with_value: bool) -> list[BranchGroup]:
-        """The branches of a predicate; ``with_value`` counts its two values among them."""
+        """Return the branches of a predicate. With ``with_value``, its two results also count as branches."""
         paths = [(_simplified(path, {}), branches) for (_, path), branches in self.paths_in(predicate.log).items()]
         condition, is_positive = _literal(predicate.value)
         paths += [(((condition, is_positive is value),), [(None, value)]) for value in (True, False) if with_value]
         return _groups([(0, path, branches) for path, branches in paths if path is not None])
 
     def paths_in(self, log: ExecutionLog) -> dict[tuple[Expr, Path], list[Branch]]:
-        """The author's branches in a log, by the condition that the guards before them hold and by their path."""
-        if (known := self._paths.get(id(log))) is not None:
-            return known
+        """Return the user code's branches in a log, keyed by the preceding guards and the path condition."""
+        if (cached := self._paths.get(id(log))) is not None:
+            return cached
         paths = self._paths[id(log)] = defaultdict(list)
         for entry in log:
             if isinstance(entry, Reached) and (isinstance(entry.node, Junction | Not) and entry.value is not None):
-                continue  # the sides of its operands cover its own
+                continue  # the branches of its operands cover it
             prefix = self._literals(entry.path)
             if isinstance(entry, ReachedCall):
                 for (_, path), branches in self.paths_in(entry.log).items():
@@ -140,7 +138,7 @@ _is_environment = cache(is_environment)
 
 
 def _literal(condition: Expr) -> Literal:
-    """A condition as a literal; its negation has the same expression."""
+    """Return a condition as a literal. A condition and its negation share the expression."""
     opposite = condition.opposite
     return (opposite, False) if opposite is not None and opposite.number < condition.number else (condition, True)
 
@@ -153,29 +151,29 @@ def _literals(condition: Expr) -> Path:
 
 
 def _simplified(path: Path, assumed: dict[Expr, bool]) -> Path | None:
-    """A path without repeated and assumed literals; None if it is contradictory."""
+    """Drop repeated and assumed literals from a path. Return None if the path is contradictory."""
     rest: dict[Expr, bool] = {}
     for condition, value in path:
-        known = assumed.get(condition)
-        if (rest.setdefault(condition, value) if known is None else known) is not value:
+        assumed_value = assumed.get(condition)
+        if (rest.setdefault(condition, value) if assumed_value is None else assumed_value) is not value:
             return None
     return tuple(rest.items())
 
 
 def _groups(occurrences: Sequence[tuple[int, Path, Sequence[Branch]]]) -> list[BranchGroup]:
-    """Decision trees for some branches. An occurrence is the index of an instance, a path, and the branches on it."""
-    where: defaultdict[Branch, dict[tuple[int, Path], None]] = defaultdict(dict)
+    """Build decision trees. An occurrence is the index of an instance, a path, and the branches on that path."""
+    sites_of: defaultdict[Branch, dict[tuple[int, Path], None]] = defaultdict(dict)
     for index, path, branches in occurrences:
         for branch in branches:
-            where[branch][index, path] = None
-    together: defaultdict[frozenset[tuple[int, Path]], list[Branch]] = defaultdict(list)
-    for branch, places in where.items():
-        together[frozenset(places)].append(branch)
+            sites_of[branch][index, path] = None
+    by_sites: defaultdict[frozenset[tuple[int, Path]], list[Branch]] = defaultdict(list)
+    for branch, sites in sites_of.items():
+        by_sites[frozenset(sites)].append(branch)
     groups = []
-    for members in _batches(list(together.values())):
+    for members in _batches(list(by_sites.values())):
         trees: defaultdict[int, DecisionTree] = defaultdict(DecisionTree)
         for bit, branches in enumerate(members):
-            for index, path in sorted(where[branches[0]], key=lambda place: len(place[1])):
+            for index, path in sorted(sites_of[branches[0]], key=lambda site: len(site[1])):
                 trees[index].add(path, 1 << bit)
         groups.append(BranchGroup(members, dict(trees)))
     return groups

@@ -1,4 +1,4 @@
-"""What is looked at when a model is loaded: every function that its rules and properties can reach."""
+"""Static checks when a model is loaded. They cover every function reachable from its rules and properties."""
 
 from __future__ import annotations
 
@@ -22,55 +22,54 @@ from conclave.language.source_places import is_environment, is_tool, place_of_cl
 from conclave.language.warnings import ModelWarning, warn
 
 MOST_MISTAKES = 50
-"""So many are shown at once."""
 
 
 _LOOKED_AT: WeakKeyDictionary[Model, dict[tuple[Any, bool], Any]] = WeakKeyDictionary()
-"""By model and function, what ``_look_at`` has found: properties call the same functions again and again."""
+"""Results of ``_check_function``, by model and function. Properties share many callees."""
 
 
 def mistakes_in_source(model: Model) -> list[ModelMistake]:
-    """What is wrong with the class, its rules, invariants, initial conditions and ``is_alive``; see ``mistakes_in``."""
+    """Check the class, its rules, invariants, initial conditions and ``is_alive``. See ``mistakes_in``."""
     functions = [rule.function for rule in model.rules if rule.action is Action.METHOD and rule.function]
     names = (*model.invariant_names, *model.initial_names, "is_alive")
     functions += [getattr(type(model), name) for name in names if hasattr(type(model), name)]
-    twice = [one for cls in type(model).__mro__ if cls not in Model.__mro__ for one in defined_twice(cls)]
-    return [*twice, *never_called(type(model)), *mistakes_in(model, functions)]
+    duplicates = [mistake for cls in type(model).__mro__ if cls not in Model.__mro__ for mistake in defined_twice(cls)]
+    return [*duplicates, *never_called(type(model)), *mistakes_in(model, functions)]
 
 
 def mistakes_in(model: Model, functions: Iterable[Callable[..., Any]]) -> list[ModelMistake]:
-    """What the language does not have in functions of the model, and in whatever functions they call."""
-    known = _LOOKED_AT.setdefault(model, {})
-    waiting = [(function, True) for function in functions]
+    """Return the unsupported constructs in ``functions`` and in their transitive callees."""
+    cache = _LOOKED_AT.setdefault(model, {})
+    worklist = [(function, True) for function in functions]
     seen: set[Callable[..., Any]] = {when, within}
-    found: list[ModelMistake] = []
-    while waiting:
-        function, is_method = waiting.pop(0)
+    collected: list[ModelMistake] = []
+    while worklist:
+        function, is_method = worklist.pop(0)
         if function in seen:
             continue
         seen.add(function)
-        if (function, is_method) not in known:
-            known[function, is_method] = _look_at(function, is_method, model)
-        mistakes, further = known[function, is_method]
-        found.extend(mistakes)
-        waiting.extend(further)
-    return found
+        if (function, is_method) not in cache:
+            cache[function, is_method] = _look_at(function, is_method, model)
+        mistakes, callees = cache[function, is_method]
+        collected.extend(mistakes)
+        worklist.extend(callees)
+    return collected
 
 
 def may_run(model: Model, mistakes: Sequence[ModelMistake]) -> bool:
-    """Whether all mistakes are calls that execution refuses if it gets there; they become warnings then."""
-    if not all(isinstance(one, ForeignCall) for one in mistakes):
+    """If all mistakes are foreign calls, warn of them and return True. Execution rejects those that it reaches."""
+    if not all(isinstance(mistake, ForeignCall) for mistake in mistakes):
         return False
-    for one in mistakes:
-        problem = f"{one.problem}, is refused with parameters that lead there"
-        warn(model, ModelWarning("foreign call", problem, one.remedy, one.position))
+    for mistake in mistakes:
+        problem = f"{mistake.problem}, is refused with parameters that lead there"
+        warn(model, ModelWarning("foreign call", problem, mistake.remedy, mistake.position))
     return True
 
 
 def _look_at(
     function: Callable[..., Any], is_method: bool, model: Model
 ) -> tuple[list[ModelMistake], list[tuple[Callable[..., Any], bool]]]:
-    """What is wrong with one function, and the functions that it calls."""
+    """Return the mistakes in one function, and its callees."""
     try:
         if is_tool(source_of(function).file):
             return [], []
@@ -78,40 +77,40 @@ def _look_at(
         return [mistake], []
     lowered = lower(function)
     mistakes = [*lowered.refusals, *names_refused(lowered, model, is_method)]
-    mistakes.sort(key=lambda one: (one.position.line, one.position.column) if one.position else (0, 0))
+    mistakes.sort(key=lambda mistake: (mistake.position.line, mistake.position.column) if mistake.position else (0, 0))
     return mistakes, list(functions_used(lowered, model, is_method))
 
 
 @contextmanager
 def belongs_to(model: Model) -> Iterator[None]:
-    """Mistakes that show where the environment or a claim asks something of the model are mistakes of the model."""
+    """Relocate mistakes raised in the environment or in a shipped property to the model's class."""
     try:
         yield
     except ModelMistake as mistake:
-        place, home = mistake.position, place_of_class(type(model))
-        if place is None or home is None or not is_environment(place.file):
+        position, model_position = mistake.position, place_of_class(type(model))
+        if position is None or model_position is None or not is_environment(position.file):
             raise
-        asked = expression_at(place)
-        where = f", in {asked} (line {place.line} of {Path(place.file).name})" if asked else ""
-        raise ModelMistake(mistake.problem + where, mistake.remedy, home) from None
+        expression = expression_at(position)
+        location = f", in {expression} (line {position.line} of {Path(position.file).name})" if expression else ""
+        raise ModelMistake(mistake.problem + location, mistake.remedy, model_position) from None
 
 
 def all_in_one(mistakes: Iterable[ModelMistake]) -> ModelMistake:
-    """The first mistake, the others listed below it, one for each place."""
-    by_place: dict[Any, ModelMistake] = {}
+    """Return the first mistake with the others listed below it, one per source position."""
+    by_position: dict[Any, ModelMistake] = {}
     for mistake in mistakes:
-        by_place.setdefault(mistake.position or mistake.problem, mistake)
-    first, *others = by_place.values()
-    if not others:
+        by_position.setdefault(mistake.position or mistake.problem, mistake)
+    first, *rest = by_position.values()
+    if not rest:
         return first
-    also = [f"also {mistake.text()}" for mistake in others[: MOST_MISTAKES - 1]]
-    if len(others) >= MOST_MISTAKES:
-        also.append(f"and {len(others) + 1 - MOST_MISTAKES} more")
-    return ModelMistake(first.problem, "\n    ".join([first.remedy, *also]), first.position)
+    lines = [f"also {mistake.text()}" for mistake in rest[: MOST_MISTAKES - 1]]
+    if len(rest) >= MOST_MISTAKES:
+        lines.append(f"and {len(rest) + 1 - MOST_MISTAKES} more")
+    return ModelMistake(first.problem, "\n    ".join([first.remedy, *lines]), first.position)
 
 
 def check_somebody_is_up(system: TransitionSystem) -> None:
-    """Refuse a model in which no node is up in any reachable state: every property would hold, of dead nodes."""
+    """Reject a model in which no node is ever up, since every property would hold vacuously."""
     model = system.model
     if not isinstance(model, Crashes) or type(model).is_alive is not Crashes.is_alive:
         return

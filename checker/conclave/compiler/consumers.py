@@ -1,7 +1,7 @@
 """Operations that consume an iterator lazily: ``in``, ``+=``, and the methods of lists, sets and dicts.
 
-A generator may read the collection that it fills, change the state, or raise an exception. So each operation takes the
-elements at the moments at which Python takes them, and stops where Python stops.
+A generator may read the collection that it fills, change the state, or raise an exception. Each operation therefore
+takes elements exactly when Python does, and stops where Python stops.
 """
 
 from __future__ import annotations
@@ -28,63 +28,72 @@ _OF_SETS = ("union", "intersection", "difference", "symmetric_difference", "issu
 _CONSUMING = (*_FILLING, *_OF_SETS, "intersection_update", "symmetric_difference_update", "join")
 
 
-def consuming_method(run: Evaluator, callee: Any) -> str | None:
-    """The name of the callee, if it is a built-in method that consumes the iterators among its arguments."""
-    methods = [case for case, _ in cases_of(run.terms, callee)]
+def consuming_method(evaluator: Evaluator, callee: Any) -> str | None:
+    """Return the name of the callee if it is a built-in method that consumes its iterator arguments."""
+    methods = [case for case, _ in cases_of(evaluator.terms, callee)]
     names = {method.name if isinstance(method, Method) and method.function is None else None for method in methods}
     name = names.pop() if len(names) == 1 else None
     return name if name in _CONSUMING else None
 
 
-def call_consuming(run: Evaluator, callee: Any, name: str, arguments: Sequence[Any], node: Node) -> Any:
-    """Call such a method with arguments of which at least one is an iterator."""
-    receiver = run.each(callee, lambda method: method.receiver, node)
+def call_consuming(evaluator: Evaluator, callee: Any, name: str, arguments: Sequence[Any], node: Node) -> Any:
+    receiver = evaluator.each(callee, lambda method: method.receiver, node)
 
     def call(name: str, *collections: Any) -> Any:
-        return run.each(callee, lambda method: run.apply(replace(method, name=name), collections, {}, node), node)
+        return evaluator.each(
+            callee, lambda method: evaluator.apply(replace(method, name=name), collections, {}, node), node
+        )
 
     if name in _FILLING:
         for argument in arguments:
-            fill(run, receiver, argument, lambda elements: call(name, elements), node)
+            fill(evaluator, receiver, argument, lambda elements: call(name, elements), node)
         return NONE
     collections: list[Any] = []
 
     def is_decided(taken: Display) -> Expr:
         if name in ("isdisjoint", "issuperset"):
-            return run.terms.not_(run.truth(call(name, taken.holding(taken.entries(run.terms)[-1:])), node))
+            return evaluator.terms.not_(
+                evaluator.truth(call(name, taken.holding(taken.entries(evaluator.terms)[-1:])), node)
+            )
         remaining = call("intersection", *collections)
-        is_covered = run.each(remaining, lambda case: run.apply(Method("issubset", case), [taken], {}, node), node)
-        return run.terms.and_(run.truth(remaining, node), run.truth(is_covered, node))
+        is_covered = evaluator.each(
+            remaining, lambda case: evaluator.apply(Method("issubset", case), [taken], {}, node), node
+        )
+        return evaluator.terms.and_(evaluator.truth(remaining, node), evaluator.truth(is_covered, node))
 
     def content() -> list[Any]:
-        return [run.frozen(method.receiver, node) for method, _ in cases_of(run.terms, callee)]
+        return [evaluator.frozen(method.receiver, node) for method, _ in cases_of(evaluator.terms, callee)]
 
     before, stops_early = content(), name in ("isdisjoint", "issuperset", *STOP_WHEN_COVERED)
     for argument in arguments:
         if is_iterator(argument):
-            argument = _take_until(run, argument, is_decided, node)[0] if stops_early else listed(run, argument, node)
+            argument = (
+                _take_until(evaluator, argument, is_decided, node)[0]
+                if stops_early
+                else listed(evaluator, argument, node)
+            )
         collections.append(argument)
     if content() != before:
         problem = f"in {node.text}, a generator changes the set whose method consumes it"
-        raise run.refuse(problem, "make a list of the generator on a line of its own: list(...)", node)
+        raise evaluator.refuse(problem, "make a list of the generator on a line of its own: list(...)", node)
     return call(name, *collections)
 
 
-def occurs_in(run: Evaluator, element: Any, iterator: Any, node: Node) -> Expr:
-    """``element in iterator``."""
+def occurs_in(evaluator: Evaluator, element: Any, iterator: Any, node: Node) -> Expr:
+    """Evaluate ``element in iterator``."""
 
     def is_match(taken: Display) -> Expr:
-        item, is_present = taken.entries(run.terms)[-1]
-        return run.terms.and_(is_present, equal(run, element, item, node))
+        item, is_present = taken.entries(evaluator.terms)[-1]
+        return evaluator.terms.and_(is_present, equal(evaluator, element, item, node))
 
-    return _take_until(run, iterator, is_match, node)[1]
+    return _take_until(evaluator, iterator, is_match, node)[1]
 
 
 def _take_until(
-    run: Evaluator, iterator: Any, is_decided: Callable[[Display], Expr], node: Node
+    evaluator: Evaluator, iterator: Any, is_decided: Callable[[Display], Expr], node: Node
 ) -> tuple[Display, Expr]:
-    """The elements up to the one that decides a question, and whether one does. Later elements are arbitrary."""
-    terms, taken, decided = run.terms, LIST, run.terms.false
+    """Return the elements up to the first that decides, and whether one does. Later elements are arbitrary."""
+    terms, taken, decided = evaluator.terms, LIST, evaluator.terms.false
 
     def take(item: Any, is_present: Expr) -> None:
         nonlocal taken, decided
@@ -93,48 +102,60 @@ def _take_until(
             decided = terms.or_(decided, is_decided(taken))
 
     # Any element of a set may come first, so an exception for any of them is a model error.
-    visit(run, iterator, node, take, (lambda: terms.not_(decided)) if is_ordered(run, iterator, node) else None)
+    visit(
+        evaluator,
+        iterator,
+        node,
+        take,
+        (lambda: terms.not_(decided)) if is_ordered(evaluator, iterator, node) else None,
+    )
     return taken, decided
 
 
-def fill(run: Evaluator, receiver: Any, source: Any, add: Callable[[Any], Any], node: Node) -> None:
-    """Change a collection by ``add``, which takes a collection. It gets the elements of an iterator one by one."""
+def fill(evaluator: Evaluator, receiver: Any, source: Any, add: Callable[[Any], Any], node: Node) -> None:
+    """Pass ``source`` to ``add``, which mutates ``receiver``. An iterator is passed one element at a time."""
     if not is_iterator(source):
         add(source)
         return
-    context, writes = run.context, 0
+    context, writes = evaluator.context, 0
     entries: list[tuple[Any, Expr]] = []
-    turns: list[tuple[Footprint, Footprint]] = []
+    iterations: list[tuple[Footprint, Footprint]] = []
 
     def take(item: Any, is_present: Expr) -> None:
         nonlocal writes
         produced, first_change, writes_before = dict(footprint), len(context.history), context.writes
         footprint.clear()
-        run.where(is_present, lambda: add(Display((item,))))
-        turns.append((produced, dict(footprint)))
+        evaluator.where(is_present, lambda: add(Display((item,))))
+        iterations.append((produced, dict(footprint)))
         footprint.clear()
         entries.append((item, is_present))
-        # A generator over a set must not have side effects, but these changes are those of its consumer.
-        run.consumer_changes.update(range(first_change, len(context.history)))
+        # A generator over a set must have no side effects, but these changes belong to its consumer.
+        evaluator.consumer_changes.update(range(first_change, len(context.history)))
         writes, context.writes = writes + context.writes - writes_before, writes_before
 
     with context.commuting(None), recording(context) as footprint:
-        has_order = visit(run, source, node, Filler(take))
+        has_order = visit(evaluator, source, node, Filler(take))
     context.writes += writes
     if has_order or len(entries) < 2:
         return
-    if any(interferes(added, produced) for (_, added), (produced, _) in permutations([*turns, (footprint, {})], 2)):
-        raise run.refuse(f"in {node.text}, a generator over a set reads the collection that it fills", SORT_IT, node)
-    run.each_object(receiver, lambda case: _forget_order(run, case, LIST.holding(entries, False), node), node)
+    if any(
+        interferes(added, produced) for (_, added), (produced, _) in permutations([*iterations, (footprint, {})], 2)
+    ):
+        raise evaluator.refuse(
+            f"in {node.text}, a generator over a set reads the collection that it fills", SORT_IT, node
+        )
+    evaluator.each_object(
+        receiver, lambda case: _forget_order(evaluator, case, LIST.holding(entries, False), node), node
+    )
 
 
-def _forget_order(run: Evaluator, receiver: Any, added: Display, node: Node) -> Any:
-    """Note that a collection has received its elements in an unknown order."""
-    content = run.rvalue(receiver, node) if isinstance(receiver, Box) else run.peek(receiver)
+def _forget_order(evaluator: Evaluator, receiver: Any, added: Display, node: Node) -> Any:
+    """Record that a collection received its elements in an unknown order."""
+    content = evaluator.rvalue(receiver, node) if isinstance(receiver, Box) else evaluator.peek(receiver)
     if dicts.is_mapping(content):
-        dicts.of_pairs(run, added, node)  # refuses keys that repeat
-    elif not isinstance(content, Display) and not is_set(run.rvalue(receiver, node)):
-        raise run.refuse(NO_ORDER, SORT_IT, node)
+        dicts.of_pairs(evaluator, added, node)  # rejects duplicate keys
+    elif not isinstance(content, Display) and not is_set(evaluator.rvalue(receiver, node)):
+        raise evaluator.refuse(NO_ORDER, SORT_IT, node)
     if isinstance(content, Display):
-        run.write(receiver, content.holding(content.entries(run.terms), False), node)
+        evaluator.write(receiver, content.holding(content.entries(evaluator.terms), False), node)
     return NONE

@@ -1,4 +1,4 @@
-"""From a value to one of another type, and the choice between two values."""
+"""Conversion of symbolic values between types, and merging of values under a condition."""
 
 from __future__ import annotations
 
@@ -40,25 +40,25 @@ from conclave.language.data_types import ClassType, LiteralType, UnionType, Wide
 from conclave.language.types import Type
 
 Check = Callable[[Expr, str], None]
-"""Told what must hold for a conversion, and what is wrong where it does not."""
+"""Receives a condition that a conversion requires, and the message for its violation."""
 
 
 class Bound(str):
-    """What does not hold where a number gets too far ahead: no mistake, but where the model ends.
+    """The message for a counter that exceeds its spread. This is a bound of the model, not a model error.
 
-    cut: the number where it is within the spread, which is what queues, bags and messages have room for.
+    ``truncated``: the counter narrowed to its spread, as queues, bags and messages store it.
     """
 
     cut: Expr
 
-    def __new__(cls, of: types.CounterType, cut: Expr) -> Bound:
-        self = super().__new__(cls, f"{of} is at most {of.spread} ahead of the lowest")
-        self.cut = cut
+    def __new__(cls, counter_type: types.CounterType, truncated: Expr) -> Bound:
+        self = super().__new__(cls, f"{counter_type} is at most {counter_type.spread} ahead of the lowest")
+        self.cut = truncated
         return self
 
 
 class Conversion(Exception):
-    """A value cannot be of the type that is asked for; the message says why."""
+    """A value cannot have the requested type. The message says why."""
 
 
 NO_ORDER = "a list that was made from a set has no fixed order"
@@ -68,51 +68,55 @@ _SETS_DIFFER = "a set from a variable and one made here have no common type"
 
 
 def choose(terms: Terms, condition: Expr, a: Any, b: Any) -> Any:
-    """``a`` where the condition holds, otherwise ``b``."""
+    """Merge two symbolic values: ``a`` if the condition holds, else ``b``."""
     if a is b or a == b or b is NOTHING:
         return a
     if condition.is_const or a is NOTHING:
         return a if condition is terms.true else b
-    if not isinstance(a, Cases) and not isinstance(b, Cases) and (found := _joined(terms, condition, a, b)) is not None:
-        return found
+    if (
+        not isinstance(a, Cases)
+        and not isinstance(b, Cases)
+        and (joined := _joined(terms, condition, a, b)) is not None
+    ):
+        return joined
     sides = (a, condition), (b, terms.not_(condition))
     return merged(
-        terms, [(one, terms.and_(side, when)) for value, side in sides for one, when in cases_of(terms, value)]
+        terms, [(case, terms.and_(side, guard)) for value, side in sides for case, guard in cases_of(terms, value)]
     )
 
 
 def merged(terms: Terms, cases: Sequence[tuple[Any, Expr]]) -> Any:
-    """The one of some values whose condition holds, in as few cases as their types allow."""
-    found: list[tuple[Any, Expr]] = []
+    """Merge guarded values into as few cases as their types allow."""
+    groups: list[tuple[Any, Expr]] = []
     for value, outer in reversed(cases):
-        for one, inner in reversed(cases_of(terms, value)):
-            when = terms.and_(outer, inner)
-            for k, (other, also) in enumerate(found if when.high else ()):
-                both = one if one is other or one == other else _joined(terms, when, one, other)
-                if both is not None:
-                    found[k] = both, terms.or_(also, when)
+        for case, inner in reversed(cases_of(terms, value)):
+            guard = terms.and_(outer, inner)
+            for k, (group, group_guard) in enumerate(groups if guard.high else ()):
+                joined = case if case is group or case == group else _joined(terms, guard, case, group)
+                if joined is not None:
+                    groups[k] = joined, terms.or_(group_guard, guard)
                     break
             else:
-                found += [(one, when)] if when.high else []
-    return one_of(found[::-1]) if found else NOTHING
+                groups += [(case, guard)] if guard.high else []
+    return one_of(groups[::-1]) if groups else NOTHING
 
 
 def _joined(terms: Terms, condition: Expr, a: Any, b: Any) -> Any:
-    """The choice between two values as one value; None if they have no common type."""
+    """Merge two values into one without ``Cases``. Return None if they have no common type."""
     if not isinstance(a, (Value, Display)) and not isinstance(b, Value):
         return None
-    are_displays = isinstance(a, Display) and isinstance(b, Display)
-    if are_displays and (a.kind, a.cls, a.missing) != (b.kind, b.cls, b.missing):
+    are_aggregates = isinstance(a, Display) and isinstance(b, Display)
+    if are_aggregates and (a.kind, a.cls, a.missing) != (b.kind, b.cls, b.missing):
         return None
-    if are_displays and a.kind != "set":
+    if are_aggregates and a.kind != "set":
         return _item_by_item(terms, condition, a, b)
     try:
-        of = set_type(terms, a, b) if _are_made(a, b) else common_type(a, b)
-        a, b = convert(terms, a, of), convert(terms, b, of)
+        to_type = set_type(terms, a, b) if _are_made(a, b) else common_type(a, b)
+        a, b = convert(terms, a, to_type), convert(terms, b, to_type)
     except Conversion:
-        return _item_by_item(terms, condition, a, b) if are_displays else None
+        return _item_by_item(terms, condition, a, b) if are_aggregates else None
     leaves = tuple(terms.ite(condition, x, y) for x, y in zip(a.leaves, b.leaves, strict=True))
-    return integer(leaves[0]) if isinstance(of, types.IntType) else Value(of, leaves)
+    return integer(leaves[0]) if isinstance(to_type, types.IntType) else Value(to_type, leaves)
 
 
 def _item_by_item(terms: Terms, condition: Expr, a: Display, b: Display) -> Display:
@@ -122,16 +126,18 @@ def _item_by_item(terms: Terms, condition: Expr, a: Display, b: Display) -> Disp
 
 
 def _are_made(*values: Any) -> bool:
-    return all(is_set_display(one) or (isinstance(one, Value) and isinstance(one.type, MadeSet)) for one in values)
+    return all(
+        is_set_display(value) or (isinstance(value, Value) and isinstance(value.type, MadeSet)) for value in values
+    )
 
 
 def common_type(a: Any, b: Any) -> Type:
-    """The smallest type that holds both; raises ``Conversion`` where there is none."""
+    """Return the smallest type that includes both values. Raise ``ConversionError`` if there is none."""
     none_a, none_b = is_none(a), is_none(b)
     if none_a or none_b:
-        other = b if none_a else a
-        if isinstance(other, Value):
-            return other.type if isinstance(other.type, types.OptionalType) else types.OptionalType(other.type)
+        non_none = b if none_a else a
+        if isinstance(non_none, Value):
+            return non_none.type if isinstance(non_none.type, types.OptionalType) else types.OptionalType(non_none.type)
     if isinstance(a, Value) and isinstance(b, Value):
         return _join(a.type, b.type)
     if is_set(a) and is_set(b):
@@ -158,60 +164,72 @@ def _join(a: Type, b: Type) -> Type:
 
 
 def made_set(terms: Terms, items: Sequence[tuple[Any, Expr]]) -> Value:
-    """The set of those items, one at least, that are there; each comes with whether it is."""
+    """Return the bit mask of the items that are present. ``items`` must not be empty."""
     for item, _ in items:
         if not (isinstance(item, Value) and not isinstance(item.type, LiteralType)) and not is_none(item):
             raise Conversion(f"a set of {describe(item)}")
-    joined = [item.type for item, _ in items if isinstance(item, Value)]
-    if not joined:
+    item_types = [item.type for item, _ in items if isinstance(item, Value)]
+    if not item_types:
         raise Conversion("a set of None alone")
-    of = reduce(_join, joined)
-    if len(joined) < len(items) and not isinstance(of, types.OptionalType):
-        of = types.OptionalType(of)
-    if not of.is_numbered or counters_in(of):
-        raise Conversion(f"a set of {of}")
-    if of.size > types.MOST_PACKED_BITS:
-        raise Conversion(f"a set over {of.size} possible elements; at most {types.MOST_PACKED_BITS} are possible,")
-    bits, mask = [terms.false] * of.size, terms.int(0)
-    for item, there in items:
-        place = place_in_type(terms, convert(terms, item, of))
-        if place.is_const:
-            bits[place.data] = terms.or_(bits[place.data], there)
+    element_type = reduce(_join, item_types)
+    if len(item_types) < len(items) and not isinstance(element_type, types.OptionalType):
+        element_type = types.OptionalType(element_type)
+    if not element_type.is_numbered or counters_in(element_type):
+        raise Conversion(f"a set of {element_type}")
+    if element_type.size > types.MOST_PACKED_BITS:
+        raise Conversion(
+            f"a set over {element_type.size} possible elements; at most {types.MOST_PACKED_BITS} are possible,"
+        )
+    bits, mask = [terms.false] * element_type.size, terms.int(0)
+    for item, present in items:
+        ordinal = place_in_type(terms, convert(terms, item, element_type))
+        if ordinal.is_const:
+            bits[ordinal.data] = terms.or_(bits[ordinal.data], present)
         else:
-            mask = terms.bitor(mask, terms.ite(there, terms.bit(place), terms.int(0)))
-    known = terms.concat([(terms.number(bit), 1) for bit in bits])
-    return Value(MadeSet(of), (terms.bitor(mask, known) if mask is not terms.int(0) else known,))
+            mask = terms.bitor(mask, terms.ite(present, terms.bit(ordinal), terms.int(0)))
+    fixed_bits = terms.concat([(terms.number(bit), 1) for bit in bits])
+    return Value(MadeSet(element_type), (terms.bitor(mask, fixed_bits) if mask is not terms.int(0) else fixed_bits,))
 
 
 def set_type(terms: Terms, *sets: Any) -> types.SetType:
-    """The type in which operators take sets: that of a variable, if one of them is from there."""
-    for one in sets:
-        if isinstance(one, Value) and isinstance(one.type, types.SetType) and not isinstance(one.type, MadeSet):
-            return one.type
-    found: list[Any] = [as_set(terms, one).type for one in sets if not is_set_display(one) or one.items]
-    return MadeSet(reduce(_join, (of.of for of in found)) if found else types.IntType(0, 0))
+    """Return the type in which to combine sets. The declared type of a state variable takes precedence."""
+    for operand in sets:
+        if (
+            isinstance(operand, Value)
+            and isinstance(operand.type, types.SetType)
+            and not isinstance(operand.type, MadeSet)
+        ):
+            return operand.type
+    set_types: list[Any] = [
+        as_set(terms, operand).type for operand in sets if not is_set_display(operand) or operand.items
+    ]
+    return MadeSet(reduce(_join, (declared.of for declared in set_types)) if set_types else types.IntType(0, 0))
 
 
 def as_set(terms: Terms, value: Any) -> Value:
-    """A set; one that is written out, with one element at least, gets a type."""
+    """Return a set as a typed value. A set literal must not be empty."""
     return made_set(terms, value.entries(terms)) if is_set_display(value) else value
 
 
-def convert(terms: Terms, value: Any, of: Type, check: Check | None = None) -> Value:
-    """``value`` as a value of type ``of``.
+def convert(terms: Terms, value: Any, to_type: Type, check: Check | None = None) -> Value:
+    """Convert ``value`` to a type, or raise ``ConversionError`` if it can never have that type.
 
-    ``check(holds, problem)`` is told what must hold for that (nothing, if it always does). Raises
-    ``Conversion`` where the value never is of that type.
+    Conditions that the conversion depends on are passed to ``check(holds, problem)``.
     """
 
     if isinstance(value, Value):
-        if value.type is of or value.type == of:
+        if value.type is to_type or value.type == to_type:
             return value
-        leaf = value.leaves[0] if type(value.type) is type(of) is types.IntType else None
-        if leaf is not None and isinstance(of, types.IntType) and of.least <= leaf.low and leaf.high <= of.most:
-            return Value(of, value.leaves)
+        leaf = value.leaves[0] if type(value.type) is type(to_type) is types.IntType else None
+        if (
+            leaf is not None
+            and isinstance(to_type, types.IntType)
+            and to_type.least <= leaf.low
+            and leaf.high <= to_type.most
+        ):
+            return Value(to_type, value.leaves)
 
-    def demand(holds: Expr, problem: str) -> None:
+    def require(holds: Expr, problem: str) -> None:
         if holds is terms.true:
             return
         if check is None:
@@ -223,280 +241,299 @@ def convert(terms: Terms, value: Any, of: Type, check: Check | None = None) -> V
     elif isinstance(value, Opaque) and isinstance(value.value, int | str):
         value = value.base
     if isinstance(value, Cases):
-        return _convert_cases(terms, value, of, check, demand)
-    if isinstance(of, types.OptionalType):
-        return _convert_optional(terms, value, of, check)
-    if isinstance(of, UnionType) and not (isinstance(value, Value) and isinstance(value.type, types.OptionalType)):
-        return _convert_variant(terms, value, of, check)
+        return _convert_cases(terms, value, to_type, check, require)
+    if isinstance(to_type, types.OptionalType):
+        return _convert_optional(terms, value, to_type, check)
+    if isinstance(to_type, UnionType) and not (isinstance(value, Value) and isinstance(value.type, types.OptionalType)):
+        return _convert_variant(terms, value, to_type, check)
     if isinstance(value, Display):
-        return _convert_display(terms, value, of, check, demand)
-    if isinstance(value, Static) and isinstance(of, LiteralType) and of.contains(value.value):
-        return constant(terms, of, value.value)
+        return _convert_display(terms, value, to_type, check, require)
+    if isinstance(value, Static) and isinstance(to_type, LiteralType) and to_type.contains(value.value):
+        return constant(terms, to_type, value.value)
     if not isinstance(value, Value):
-        raise Conversion(f"{describe(value)} is no value of {of}")
-    if isinstance(value.type, types.SetType) and isinstance(of, types.SetType):
-        return _convert_set(terms, value, of, check, demand)
+        raise Conversion(f"{describe(value)} is no value of {to_type}")
+    if isinstance(value.type, types.SetType) and isinstance(to_type, types.SetType):
+        return _convert_set(terms, value, to_type, check, require)
     if isinstance(value.type, types.OptionalType):
         inner, present = unwrap(terms, value)
-        demand(present, f"None is no value of {of}")
-        return convert(terms, inner, of, check)
-    if isinstance(value.type, LiteralType) and isinstance(of, LiteralType):
-        strings = [(Static(one), terms.eq(value.leaf, terms.int(k))) for k, one in enumerate(value.type.strings)]
-        return convert(terms, one_of(strings), of, check)
-    if is_int_enum(value.type) and isinstance(of, types.IntType):
+        require(present, f"None is no value of {to_type}")
+        return convert(terms, inner, to_type, check)
+    if isinstance(value.type, LiteralType) and isinstance(to_type, LiteralType):
+        strings = [(Static(string), terms.eq(value.leaf, terms.int(k))) for k, string in enumerate(value.type.strings)]
+        return convert(terms, one_of(strings), to_type, check)
+    if is_int_enum(value.type) and isinstance(to_type, types.IntType):
         value = integer(member_number(terms, value))
-    if isinstance(value.type, types.IntType) and isinstance(of, types.IntType):
+    if isinstance(value.type, types.IntType) and isinstance(to_type, types.IntType):
         leaf = value.leaf
-        inside = terms.and_(terms.le(terms.int(of.least), leaf), terms.le(leaf, terms.int(of.most)))
-        demand(
-            inside,
-            f"a number from {leaf.low} to {leaf.high} leaves {of}"
+        in_range = terms.and_(terms.le(terms.int(to_type.least), leaf), terms.le(leaf, terms.int(to_type.most)))
+        require(
+            in_range,
+            f"a number from {leaf.low} to {leaf.high} leaves {to_type}"
             if leaf.low < leaf.high
-            else f"{leaf.low} is outside {of}",
+            else f"{leaf.low} is outside {to_type}",
         )
-        return Value(of, (terms.narrow(leaf, of.least, of.most),))
-    if isinstance(of, types.CounterType) and of.is_like(value.type):
-        cut = terms.narrow(value.leaf, 0, of.spread)
-        demand(terms.le(value.leaf, terms.int(of.spread)), Bound(of, cut))
-        return Value(of, value.leaves)
-    if isinstance(value.type, types.FifoType) and isinstance(of, types.FifoType) and value.type.of == of.of:
-        held = value.type.capacity
-        demand(terms.le(terms.length(value.leaf), terms.int(of.capacity)), f"a queue of capacity {of.capacity} is full")
-        return Value(of, (queue_of(terms, of.of.bits, of.capacity, queue_elements(terms, value.leaf, held)),))
-    if isinstance(value.type, types.FifoType | types.BagType) and isinstance(of, types.FifoType | types.BagType):
-        return convert(terms, LIST.holding(elements_of(terms, value)), of, check)
-    if type(value.type) is type(of) is types.RecordType and value.type.names == of.names:
+        return Value(to_type, (terms.narrow(leaf, to_type.least, to_type.most),))
+    if isinstance(to_type, types.CounterType) and to_type.is_like(value.type):
+        truncated = terms.narrow(value.leaf, 0, to_type.spread)
+        require(terms.le(value.leaf, terms.int(to_type.spread)), Bound(to_type, truncated))
+        return Value(to_type, value.leaves)
+    if isinstance(value.type, types.FifoType) and isinstance(to_type, types.FifoType) and value.type.of == to_type.of:
+        capacity = value.type.capacity
+        require(
+            terms.le(terms.length(value.leaf), terms.int(to_type.capacity)),
+            f"a queue of capacity {to_type.capacity} is full",
+        )
+        return Value(
+            to_type, (queue_of(terms, to_type.of.bits, to_type.capacity, queue_elements(terms, value.leaf, capacity)),)
+        )
+    if isinstance(value.type, types.FifoType | types.BagType) and isinstance(to_type, types.FifoType | types.BagType):
+        return convert(terms, LIST.holding(elements_of(terms, value)), to_type, check)
+    if type(value.type) is type(to_type) is types.RecordType and value.type.names == to_type.names:
         leaves: list[Expr] = []
-        for k, part in enumerate(of.types):
+        for k, part in enumerate(to_type.types):
             leaves.extend(convert(terms, field_of(value, k), part, check).leaves)
-        return Value(of, tuple(leaves))
-    raise Conversion(f"{describe(value)} is no value of {of}")
+        return Value(to_type, tuple(leaves))
+    raise Conversion(f"{describe(value)} is no value of {to_type}")
 
 
-def is_int_enum(of: Type) -> bool:
-    """Whether the members of a type are numbers, too."""
-    return isinstance(of, types.EnumType) and issubclass(of.of, int)
+def is_int_enum(value_type: Type) -> bool:
+    return isinstance(value_type, types.EnumType) and issubclass(value_type.of, int)
 
 
 def member_number(terms: Terms, value: Value) -> Expr:
-    """The number that a member of an ``IntEnum`` is. With its own ``__new__``, ``.value`` may be something else."""
+    """Return the integer of an ``IntEnum`` member. With a custom ``__new__``, ``.value`` may differ from it."""
     return terms.pick(value.leaf, [terms.int(int.__int__(member)) for member in value.type.values()])
 
 
 def elements_of(terms: Terms, value: Value) -> list[tuple[Any, Expr]]:
-    """All that a set, bag or queue may hold, in the order of a loop, each with whether it is there."""
-    of = value.type
-    assert isinstance(of, types.SetType | types.BagType | types.FifoType)
-    if isinstance(of, WideSetType):
-        return [(single(terms, of.of, of.of.at(k)), there) for k, there in enumerate(value.leaves) if there.high]
-    if isinstance(of, MadeSet):
+    """Return the possible elements of a set, bag or queue in iteration order, with their presence conditions."""
+    value_type = value.type
+    assert isinstance(value_type, types.SetType | types.BagType | types.FifoType)
+    if isinstance(value_type, WideSetType):
+        return [
+            (single(terms, value_type.of, value_type.of.at(k)), present)
+            for k, present in enumerate(value.leaves)
+            if present.high
+        ]
+    if isinstance(value_type, MadeSet):
         ones, zeros = _known_bits(value.leaf, {})
         return [
             (
-                single(terms, of.of, of.of.at(k)),
+                single(terms, value_type.of, value_type.of.at(k)),
                 terms.true if ones >> k & 1 else has_bit(terms, value.leaf, terms.int(1 << k)),
             )
-            for k in range(of.of.size)
+            for k in range(value_type.of.size)
             if not zeros >> k & 1
         ]
-    if isinstance(of, types.SetType):
+    if isinstance(value_type, types.SetType):
         return [
-            (single(terms, of.of, of.of.at(k)), has_bit(terms, value.leaf, terms.int(1 << k)))
-            for k in range(of.of.size)
+            (single(terms, value_type.of, value_type.of.at(k)), has_bit(terms, value.leaf, terms.int(1 << k)))
+            for k in range(value_type.of.size)
         ]
-    return [(unpack(terms, of.of, packed), there) for packed, there in packed_elements(terms, value)]
+    return [(unpack(terms, value_type.of, packed), present) for packed, present in packed_elements(terms, value)]
 
 
-def _known_bits(mask: Expr, known: dict[Expr, tuple[int, int]]) -> tuple[int, int]:
-    """The bits that a mask has whatever the state is, and those that it never has."""
+def _known_bits(mask: Expr, cache: dict[Expr, tuple[int, int]]) -> tuple[int, int]:
+    """Known-bits analysis: return the bits of a mask that are always 1, and those that are always 0."""
     if mask.is_const:
         return mask.data, ~mask.data
-    if mask not in known:
+    if mask not in cache:
         ones, zeros = 0, -1 << mask.high.bit_length()
         if mask.op in (Op.BITAND, Op.BITOR, Op.BITXOR, Op.ITE):
-            (a, not_a), (b, not_b) = (_known_bits(part, known) for part in mask.args[-2:])
-            ones, more = {
+            (a, not_a), (b, not_b) = (_known_bits(part, cache) for part in mask.args[-2:])
+            ones, more_zeros = {
                 Op.BITAND: (a & b, not_a | not_b),
                 Op.BITOR: (a | b, not_a & not_b),
                 Op.BITXOR: (a & not_b | not_a & b, a & b | not_a & not_b),
                 Op.ITE: (a & b, not_a & not_b),
             }[mask.op]
-            zeros |= more
+            zeros |= more_zeros
         elif mask.op is Op.CONCAT:
             for part, at, width in zip(mask.args, accumulate(mask.data, initial=0), mask.data, strict=False):
-                has, lacks = _known_bits(part, known)
+                has, lacks = _known_bits(part, cache)
                 ones, zeros = ones | has << at, zeros | (lacks & (1 << width) - 1) << at
-        known[mask] = ones, zeros
-    return known[mask]
+        cache[mask] = ones, zeros
+    return cache[mask]
 
 
 def has_bit(terms: Terms, mask: Expr, bit: Expr) -> Expr:
-    """Whether a mask has a bit."""
     return terms.not_(terms.eq(terms.bitand(mask, bit), terms.int(0)))
 
 
-def single(terms: Terms, of: Type, plain: Any) -> Any:
-    """A constant; a number has the bounds of its own value."""
-    return from_plain(terms, plain) if isinstance(of, types.IntType | types.EnumType) else constant(terms, of, plain)
+def single(terms: Terms, value_type: Type, plain: Any) -> Any:
+    """Return a constant. An integer gets the tightest type, which contains only that value."""
+    return (
+        from_plain(terms, plain)
+        if isinstance(value_type, types.IntType | types.EnumType)
+        else constant(terms, value_type, plain)
+    )
 
 
 def _where(terms: Terms, condition: Expr, check: Check | None) -> Check | None:
-    """A check that only matters where a condition holds."""
+    """Return ``check`` restricted to the states in which ``condition`` holds."""
     if check is None or condition is terms.true:
         return check
     return lambda holds, problem: check(terms.or_(terms.not_(condition), holds), problem)
 
 
-def _convert_cases(terms: Terms, value: Cases, of: Type, check: Check | None, demand: Check) -> Value:
-    """A case that is never of the type is a fault where it occurs, if some other is of the type."""
-    found: Value | None = None
+def _convert_cases(terms: Terms, value: Cases, to_type: Type, check: Check | None, require: Check) -> Value:
+    """Convert each case. An inconvertible case is a model error, provided that some other case converts."""
+    result: Value | None = None
     problems = []
-    for one, when in value.cases:
+    for case, guard in value.cases:
         try:
-            got = convert(terms, one, of, _where(terms, when, check))
+            converted = convert(terms, case, to_type, _where(terms, guard, check))
         except Conversion as problem:
-            problems.append((when, problem))
+            problems.append((guard, problem))
             continue
-        pairs = zip(got.leaves, (found or got).leaves, strict=True)
-        found = Value(of, tuple(terms.ite(when, x, y) for x, y in pairs))
-    if found is None and any(not is_none(one) for one, _ in value.cases):
+        pairs = zip(converted.leaves, (result or converted).leaves, strict=True)
+        result = Value(to_type, tuple(terms.ite(guard, x, y) for x, y in pairs))
+    if result is None and any(not is_none(case) for case, _ in value.cases):
         raise problems[-1][1]
-    for when, failure in problems:
-        demand(terms.not_(when), str(failure))
-    return found or first_value(terms, of)
+    for guard, failure in problems:
+        require(terms.not_(guard), str(failure))
+    return result or first_value(terms, to_type)
 
 
-def _convert_variant(terms: Terms, value: Any, of: UnionType, check: Check | None) -> Value:
+def _convert_variant(terms: Terms, value: Any, to_type: UnionType, check: Check | None) -> Value:
     cls = value.cls if isinstance(value, Display) else getattr(getattr(value, "type", None), "cls", None)
-    k = next((k for k, variant in enumerate(of.variants) if variant.cls is cls), None)
+    k = next((k for k, variant in enumerate(to_type.variants) if variant.cls is cls), None)
     if k is None:
-        raise Conversion(f"{describe(value)} is no value of {of}")
-    own = convert(terms, value, of.variants[k], check)
-    parts = [Value(of.types[0], (terms.int(k),)), *(first_value(terms, part) for part in of.types[1:])]
-    for at, place in enumerate(of.places[k]):
-        parts[place] = convert(terms, field_of(own, at), of.types[place], check)
-    return Value(of, tuple(leaf for part in parts for leaf in part.leaves))
+        raise Conversion(f"{describe(value)} is no value of {to_type}")
+    variant_value = convert(terms, value, to_type.variants[k], check)
+    parts = [Value(to_type.types[0], (terms.int(k),)), *(first_value(terms, part) for part in to_type.types[1:])]
+    for at, position in enumerate(to_type.places[k]):
+        parts[position] = convert(terms, field_of(variant_value, at), to_type.types[position], check)
+    return Value(to_type, tuple(leaf for part in parts for leaf in part.leaves))
 
 
-def _convert_set(terms: Terms, value: Value, of: types.SetType, check: Check | None, demand: Check) -> Value:
-    """A set as one over other elements."""
-    old, new = value.type.of, of.of  # type: ignore[attr-defined]
+def _convert_set(terms: Terms, value: Value, to_type: types.SetType, check: Check | None, require: Check) -> Value:
+    old, new = value.type.of, to_type.of  # type: ignore[attr-defined]
     if old == new:
-        return Value(of, value.leaves)
-    is_mask = not isinstance(value.type, WideSetType) and not isinstance(of, WideSetType)
+        return Value(to_type, value.leaves)
+    is_mask = not isinstance(value.type, WideSetType) and not isinstance(to_type, WideSetType)
     if not (old.is_scalar and new.is_scalar and is_mask) or LiteralType in (type(old), type(new)):
-        return convert(terms, SET.holding(elements_of(terms, value)), of, check)
-    _join(old, new)  # raises where they have nothing in common
+        return convert(terms, SET.holding(elements_of(terms, value)), to_type, check)
+    _join(old, new)  # raises if the types are incompatible
     moved, zeros = [terms.false] * new.size, _known_bits(value.leaf, {})[1] if isinstance(value.type, MadeSet) else 0
-    for place, element in enumerate(old.values()):
-        is_in = terms.false if zeros >> place & 1 else terms.truth(terms.extract(value.leaf, place, 1))
+    for ordinal, element in enumerate(old.values()):
+        is_in = terms.false if zeros >> ordinal & 1 else terms.truth(terms.extract(value.leaf, ordinal, 1))
         if new.contains(element):
             moved[new.index(element)] = is_in
         else:
-            demand(terms.not_(is_in), f"{old.show(element)} is outside {new}")
-    return Value(of, (terms.concat([(terms.number(bit), 1) for bit in moved]),))
+            require(terms.not_(is_in), f"{old.show(element)} is outside {new}")
+    return Value(to_type, (terms.concat([(terms.number(bit), 1) for bit in moved]),))
 
 
-def _convert_optional(terms: Terms, value: Any, of: types.OptionalType, check: Check | None) -> Value:
+def _convert_optional(terms: Terms, value: Any, to_type: types.OptionalType, check: Check | None) -> Value:
     if is_none(value):
-        return first_value(terms, of)
+        return first_value(terms, to_type)
     present = terms.true
     inner = value
     if isinstance(value, Value) and isinstance(value.type, types.OptionalType):
         inner, present = unwrap(terms, value)
-        got = convert(terms, inner, of.of, _where(terms, present, check))
+        converted = convert(terms, inner, to_type.of, _where(terms, present, check))
     else:
-        got = convert(terms, value, of.of, check)
-    if of.is_scalar:
-        index = terms.add(scalar_index(terms, of.of, got.leaf), terms.int(1))
-        return Value(of, (terms.ite(present, index, terms.int(0)),))
-    blank = first_value(terms, of.of)
-    leaves = [terms.ite(present, x, y) for x, y in zip(got.leaves, blank.leaves, strict=True)]
-    return Value(of, (present, *leaves))
+        converted = convert(terms, value, to_type.of, check)
+    if to_type.is_scalar:
+        index = terms.add(scalar_index(terms, to_type.of, converted.leaf), terms.int(1))
+        return Value(to_type, (terms.ite(present, index, terms.int(0)),))
+    blank = first_value(terms, to_type.of)
+    leaves = [terms.ite(present, x, y) for x, y in zip(converted.leaves, blank.leaves, strict=True)]
+    return Value(to_type, (present, *leaves))
 
 
-def _convert_display(terms: Terms, value: Display, of: Type, check: Check | None, demand: Check) -> Value:
+def _convert_display(terms: Terms, value: Display, to_type: Type, check: Check | None, require: Check) -> Value:
     entries, is_listed = value.entries(terms), value.kind in ("tuple", "list")
 
     def elements(inner: Type) -> Iterator[tuple[Value, Expr]]:
-        return ((convert(terms, item, inner, _where(terms, there, check)), there) for item, there in entries)
+        return ((convert(terms, item, inner, _where(terms, present, check)), present) for item, present in entries)
 
-    if isinstance(of, types.SetType) and (value.kind == "set" or (is_listed and not value.items)):
-        found = first_value(terms, of)
-        for element, there in elements(of.of):
-            found = with_element(terms, found, element, there)
-        return found
-    if is_listed and isinstance(of, types.BagType):
-        bag = first_value(terms, of)
-        for k, (element, there) in enumerate(elements(of.of)):
-            more, room = bag_add(terms, bag, element)
-            if k >= of.most:
-                demand(terms.or_(terms.not_(there), room), f"a bag of at most {of.most} elements is full")
-            bag = choose(terms, there, more, bag)
+    if isinstance(to_type, types.SetType) and (value.kind == "set" or (is_listed and not value.items)):
+        result = first_value(terms, to_type)
+        for element, present in elements(to_type.of):
+            result = with_element(terms, result, element, present)
+        return result
+    if is_listed and isinstance(to_type, types.BagType):
+        bag = first_value(terms, to_type)
+        for k, (element, present) in enumerate(elements(to_type.of)):
+            grown, has_space = bag_add(terms, bag, element)
+            if k >= to_type.most:
+                require(terms.or_(terms.not_(present), has_space), f"a bag of at most {to_type.most} elements is full")
+            bag = choose(terms, present, grown, bag)
         return bag
     if is_listed and not value.is_ordered:
         raise Conversion(NO_ORDER)
-    if is_listed and isinstance(of, types.FifoType):
-        queue = first_value(terms, of).leaf
-        for element, there in elements(of.of):
-            queue = terms.ite(there, terms.push(queue, pack(terms, element)), queue)
-        if len(entries) > of.capacity:
-            fits = terms.le(count_of(terms, entries), terms.int(of.capacity))
-            demand(fits, f"a queue of capacity {of.capacity} is full")
-        return Value(of, (queue,))
-    if value.kind == "dict" and isinstance(of, types.MapType):
-        return _convert_dict(terms, value, of, check, demand)
+    if is_listed and isinstance(to_type, types.FifoType):
+        queue = first_value(terms, to_type).leaf
+        for element, present in elements(to_type.of):
+            queue = terms.ite(present, terms.push(queue, pack(terms, element)), queue)
+        if len(entries) > to_type.capacity:
+            fits = terms.le(count_of(terms, entries), terms.int(to_type.capacity))
+            require(fits, f"a queue of capacity {to_type.capacity} is full")
+        return Value(to_type, (queue,))
+    if value.kind == "dict" and isinstance(to_type, types.MapType):
+        return _convert_dict(terms, value, to_type, check, require)
     parts: Sequence[Type] | None = None
-    if is_listed and isinstance(of, types.MapType):
-        parts = [of.of] * len(of.keys)
-    elif isinstance(of, ClassType) and (value.cls is of.cls or (is_listed and issubclass(of.cls, tuple))):
-        parts = of.types
+    if is_listed and isinstance(to_type, types.MapType):
+        parts = [to_type.of] * len(to_type.keys)
+    elif isinstance(to_type, ClassType) and (
+        value.cls is to_type.cls or (is_listed and issubclass(to_type.cls, tuple))
+    ):
+        parts = to_type.types
     if parts is None or len(parts) != len(entries):
-        raise Conversion(f"{describe(value)} is no value of {of}")
-    demand(terms.and_(*(there for _, there in entries)), f"too few elements for {of}")
+        raise Conversion(f"{describe(value)} is no value of {to_type}")
+    require(terms.and_(*(present for _, present in entries)), f"too few elements for {to_type}")
     converted = [convert(terms, item, part, check) for item, part in zip(value.items, parts, strict=True)]
-    return Value(of, tuple(leaf for one in converted for leaf in one.leaves))
+    return Value(to_type, tuple(leaf for field in converted for leaf in field.leaves))
 
 
-def _convert_dict(terms: Terms, value: Display, of: types.MapType, check: Check | None, demand: Check) -> Value:
-    parts, given = [first_value(terms, of.of)] * len(of.keys), [terms.false] * len(of.keys)
-    for pair, there in value.entries(terms):
+def _convert_dict(terms: Terms, value: Display, to_type: types.MapType, check: Check | None, require: Check) -> Value:
+    parts, has_key = [first_value(terms, to_type.of)] * len(to_type.keys), [terms.false] * len(to_type.keys)
+    for pair, present in value.entries(terms):
         key, item = (
-            convert(terms, one, its, _where(terms, there, check))
-            for one, its in zip(pair.items, (of.domain, of.of), strict=True)
+            convert(terms, side, side_type, _where(terms, present, check))
+            for side, side_type in zip(pair.items, (to_type.domain, to_type.of), strict=True)
         )
         for k in range(len(parts)):
-            hit = terms.and_(there, terms.eq(place_in_type(terms, key), terms.int(k)))
+            hit = terms.and_(present, terms.eq(place_in_type(terms, key), terms.int(k)))
             leaves = tuple(terms.ite(hit, x, y) for x, y in zip(item.leaves, parts[k].leaves, strict=True))
-            parts[k], given[k] = Value(of.of, leaves), terms.or_(given[k], hit)
-    demand(terms.and_(*given), f"a dict lacks a key of {of}")
-    return Value(of, tuple(leaf for part in parts for leaf in part.leaves))
+            parts[k], has_key[k] = Value(to_type.of, leaves), terms.or_(has_key[k], hit)
+    require(terms.and_(*has_key), f"a dict lacks a key of {to_type}")
+    return Value(to_type, tuple(leaf for part in parts for leaf in part.leaves))
 
 
-def with_element(terms: Terms, held: Value, element: Value, there: Expr) -> Value:
-    """A set that also has an element of its type where a condition holds."""
-    place = place_in_type(terms, element)
-    if not isinstance(held.type, WideSetType):
-        return Value(held.type, (terms.bitor(held.leaf, terms.ite(there, terms.bit(place), terms.int(0))),))
-    leaves = list(held.leaves)
-    for k, is_it in places_of(terms, element):
-        leaves[k] = terms.or_(leaves[k], terms.and_(there, is_it))
-    return Value(held.type, tuple(leaves))
+def with_element(terms: Terms, container: Value, element: Value, present: Expr) -> Value:
+    ordinal = place_in_type(terms, element)
+    if not isinstance(container.type, WideSetType):
+        return Value(
+            container.type, (terms.bitor(container.leaf, terms.ite(present, terms.bit(ordinal), terms.int(0))),)
+        )
+    leaves = list(container.leaves)
+    for k, matches in places_of(terms, element):
+        leaves[k] = terms.or_(leaves[k], terms.and_(present, matches))
+    return Value(container.type, tuple(leaves))
 
 
 def places_of(terms: Terms, value: Value) -> list[tuple[int, Expr]]:
-    """The places that a value may have in the order of its type, each with whether it has it."""
-    of = value.type
-    if not isinstance(of, types.RecordType) or isinstance(of, UnionType):
-        place = place_in_type(terms, value)
-        return [(k, terms.eq(place, terms.int(k))) for k in range(max(place.low, 0), min(place.high + 1, of.size))]
-    found = [(0, terms.true)]  # field by field, so that those which are known rule most places out
-    for k, part in enumerate(of.types):
-        own = places_of(terms, field_of(value, k))
-        found = [(at * part.size + place, terms.and_(before, is_it)) for at, before in found for place, is_it in own]
-    return found
+    """Return the ordinals that a value may have in its type, each with the condition that it does."""
+    value_type = value.type
+    if not isinstance(value_type, types.RecordType) or isinstance(value_type, UnionType):
+        ordinal = place_in_type(terms, value)
+        return [
+            (k, terms.eq(ordinal, terms.int(k)))
+            for k in range(max(ordinal.low, 0), min(ordinal.high + 1, value_type.size))
+        ]
+    ordinals = [(0, terms.true)]  # field by field, so that constant fields rule out most ordinals
+    for k, part in enumerate(value_type.types):
+        field_ordinals = places_of(terms, field_of(value, k))
+        ordinals = [
+            (at * part.size + ordinal, terms.and_(before, matches))
+            for at, before in ordinals
+            for ordinal, matches in field_ordinals
+        ]
+    return ordinals
 
 
 def count_of(terms: Terms, entries: Iterable[tuple[Any, Expr]]) -> Expr:
-    """How many of some items are there."""
-    return reduce(terms.add, (terms.number(there) for _, there in entries), terms.int(0))
+    return reduce(terms.add, (terms.number(present) for _, present in entries), terms.int(0))

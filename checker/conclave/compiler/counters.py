@@ -1,4 +1,4 @@
-"""What may be done with endless numbers in compiled models: see ``Counter``."""
+"""The operations allowed on unbounded counters (see ``Counter``): comparison, difference and increment."""
 
 from __future__ import annotations
 
@@ -13,17 +13,16 @@ from conclave.language.types import CounterType
 
 
 def is_counter(value: Any) -> bool:
-    """Whether a value is an unbounded counter, or may be one."""
-    of = value.type if isinstance(value, Value) else None
-    return isinstance(of.of if isinstance(of, types.OptionalType) else of, CounterType)
+    value_type = value.type if isinstance(value, Value) else None
+    return isinstance(value_type.of if isinstance(value_type, types.OptionalType) else value_type, CounterType)
 
 
-def compared(run: Evaluator, a: Any, b: Any, node: Node) -> tuple[Expr, Expr]:
-    """Two endless numbers of one kind, of which only the difference may be looked at."""
-    a, b = (run.present(value, "None where a number is needed", node) for value in (a, b))
+def compared(evaluator: Evaluator, a: Any, b: Any, node: Node) -> tuple[Expr, Expr]:
+    """Return the expressions of two counters of the same kind. Only their difference is meaningful."""
+    a, b = (evaluator.present(value, "None where a number is needed", node) for value in (a, b))
     if not (is_counter(a) and is_counter(b) and a.type.is_like(b.type)):
         kind = a.type if is_counter(a) else b.type
-        raise run.refuse(
+        raise evaluator.refuse(
             f"{describe(b if is_counter(a) else a)} beside a {kind}, which is known by its distance from others only",
             f"compare two of {kind}; where there may be none yet, declare Optional({kind})",
             node,
@@ -31,19 +30,21 @@ def compared(run: Evaluator, a: Any, b: Any, node: Node) -> tuple[Expr, Expr]:
     return a.leaf, b.leaf
 
 
-def counted(run: Evaluator, op: str, a: Any, b: Any, node: Node) -> Value:
-    """A sum or difference with an endless number."""
-    terms = run.terms
+def counted(evaluator: Evaluator, op: str, a: Any, b: Any, node: Node) -> Value:
+    terms = evaluator.terms
     if op == "-" and is_counter(a) and is_counter(b):
-        return integer(terms.sub(*compared(run, a, b, node)))
+        return integer(terms.sub(*compared(evaluator, a, b, node)))
     if op == "+" and is_counter(a) != is_counter(b):
-        number, more = (a, b) if is_counter(a) else (b, a)
-        number, by = run.present(number, "None where a number is needed", node), run.number(more, node)
-        if by.low >= 0:
-            total = terms.add(number.leaf, by)
-            return Value(number.type.up_to(total.high), (total,))
+        counter, addend = (a, b) if is_counter(a) else (b, a)
+        counter, increment = (
+            evaluator.present(counter, "None where a number is needed", node),
+            evaluator.number(addend, node),
+        )
+        if increment.low >= 0:
+            total = terms.add(counter.leaf, increment)
+            return Value(counter.type.up_to(total.high), (total,))
     kind = next(value.type for value in (a, b) if is_counter(value))
-    raise run.refuse(
+    raise evaluator.refuse(
         f"{node.text}: a {kind} only grows",
         "add a number that is never negative, or take the difference of two",
         node,

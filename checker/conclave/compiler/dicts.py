@@ -1,4 +1,4 @@
-"""Dicts, and maps as dicts."""
+"""Symbolic dicts, and the dict methods of declared maps."""
 
 from __future__ import annotations
 
@@ -42,232 +42,249 @@ from conclave.frontend.core import Builtin, Node
 from conclave.language import types
 
 
-def _hits(run: Evaluator, table: Display, key: Any, node: Node) -> list[Expr]:
-    demand_hashable(run, key, AS_KEY, node)
-    demand_one_hash(run, [key, *(pair.items[0] for pair in table.items)], node)
-    return hits(run, key, [(pair.items[0], there) for pair, there in table.entries(run.terms)], node)
+def _hits(evaluator: Evaluator, table: Display, key: Any, node: Node) -> list[Expr]:
+    demand_hashable(evaluator, key, AS_KEY, node)
+    demand_one_hash(evaluator, [key, *(pair.items[0] for pair in table.items)], node)
+    return hits(evaluator, key, [(pair.items[0], present) for pair, present in table.entries(evaluator.terms)], node)
 
 
-def _found(run: Evaluator, table: Display, found: list[Expr], otherwise: Any) -> Any:
-    for hit, pair in zip(reversed(found), reversed(table.items), strict=True):
-        otherwise = otherwise if hit is run.terms.false else run.choose(hit, pair.items[1], otherwise)
+def _found(evaluator: Evaluator, table: Display, matches: list[Expr], otherwise: Any) -> Any:
+    for hit, pair in zip(reversed(matches), reversed(table.items), strict=True):
+        otherwise = otherwise if hit is evaluator.terms.false else evaluator.choose(hit, pair.items[1], otherwise)
     return otherwise
 
 
-def _table(run: Evaluator, base: Any, key: Any) -> Display:
-    table: Display = run.context.inside_of(base, part_asked(key)) if isinstance(base, Box) else base
+def _table(evaluator: Evaluator, base: Any, key: Any) -> Display:
+    table: Display = evaluator.context.inside_of(base, part_asked(key)) if isinstance(base, Box) else base
     return table
 
 
-def look_up(run: Evaluator, base: Any, key: Any, node: Node) -> Any:
-    """``base[key]``."""
-    table = _table(run, base, key)
+def look_up(evaluator: Evaluator, base: Any, key: Any, node: Node) -> Any:
+    """Evaluate ``base[key]``, including ``defaultdict`` and ``Counter``."""
+    table = _table(evaluator, base, key)
     if table.missing is not None:
-        is_there = run.terms.or_(*_hits(run, table, key, node))
-        fresh = run.where(run.terms.not_(is_there), lambda: run.held(run.apply(table.missing, [], {}, node), node))
-        return _setdefault(run, base, node, key, fresh)
-    found = _hits(run, table, key, node)
+        present = evaluator.terms.or_(*_hits(evaluator, table, key, node))
+        fresh = evaluator.where(
+            evaluator.terms.not_(present), lambda: evaluator.held(evaluator.apply(table.missing, [], {}, node), node)
+        )
+        return _setdefault(evaluator, base, node, key, fresh)
+    matches = _hits(evaluator, table, key, node)
     if table.cls is Counter:
-        return _found(run, table, found, integer(run.terms.int(0)))
-    run.check(run.terms.or_(*found), "the dict has no such key", node)
-    return _found(run, table, found, NOTHING)
+        return _found(evaluator, table, matches, integer(evaluator.terms.int(0)))
+    evaluator.check(evaluator.terms.or_(*matches), "the dict has no such key", node)
+    return _found(evaluator, table, matches, NOTHING)
 
 
-def with_entry(run: Evaluator, table: Display, key: Any, value: Any, there: Expr, node: Node) -> Display:
-    """A dict that has a value for a key where a condition holds. The pairs that it had keep their places."""
-    terms, found = run.terms, _hits(run, table, key, node)
-    key = run.frozen(key, node)
+def with_entry(evaluator: Evaluator, table: Display, key: Any, value: Any, present: Expr, node: Node) -> Display:
+    """Return the dict with ``key`` set to ``value`` if ``present`` holds. Existing keys keep their order."""
+    terms, matches = evaluator.terms, _hits(evaluator, table, key, node)
+    key = evaluator.frozen(key, node)
     entries = [
-        (Display((pair.items[0], run.choose(terms.and_(there, hit), value, pair.items[1]))), is_in)
-        for (pair, is_in), hit in zip(table.entries(terms), found, strict=True)
+        (Display((pair.items[0], evaluator.choose(terms.and_(present, hit), value, pair.items[1]))), is_in)
+        for (pair, is_in), hit in zip(table.entries(terms), matches, strict=True)
     ]
-    is_new = terms.and_(there, terms.not_(terms.or_(*found)))
+    is_new = terms.and_(present, terms.not_(terms.or_(*matches)))
     return table.holding([*entries, (Display((key, value)), is_new)])
 
 
-def assign(run: Evaluator, base: Any, key: Any, value: Any, node: Node) -> None:
-    """``base[key] = value``. In a loop over a set, new keys leave a dict without order."""
-    box = run.changeable(base, node)
+def assign(evaluator: Evaluator, base: Any, key: Any, value: Any, node: Node) -> None:
+    """Execute ``base[key] = value``. A key added in a loop over a set makes the dict's order unknown."""
+    box = evaluator.changeable(base, node)
     assert isinstance(box, Box)
-    old = _table(run, box, key)
-    new = with_entry(run, old, key, value, run.terms.true, node)
-    if len(new.items) > len(old.items) and run.context.is_shared(box):
+    old = _table(evaluator, box, key)
+    new = with_entry(evaluator, old, key, value, evaluator.terms.true, node)
+    if len(new.items) > len(old.items) and evaluator.context.is_shared(box):
         new = replace(new, is_ordered=False)
-    run.assign_inside(box, new, part_asked(key))
+    evaluator.assign_inside(box, new, part_asked(key))
 
 
 def is_mapping(value: Any) -> bool:
-    """Whether something is a dict or a map."""
     return is_dict(value) or is_of(value, types.MapType)
 
 
-def _as_dict(run: Evaluator, source: Any, node: Node) -> Any:
+def _as_dict(evaluator: Evaluator, source: Any, node: Node) -> Any:
     is_constant = type(source) is Opaque and hasattr(source.value, "keys")
-    return ordinary(run, source, [*SEQUENCE, "keys", "items"], node) if is_constant else source
+    return ordinary(evaluator, source, [*SEQUENCE, "keys", "items"], node) if is_constant else source
 
 
-def of_pairs(run: Evaluator, source: Any, node: Node, table: Display = DICT) -> Display:
-    """A dict with the entries of another, of a map, or of a collection of pairs added."""
-    if type(run.peek(source)) is Cases:
-        merged = run.each_object(source, lambda case: of_pairs(run, case, node, table), node)
+def of_pairs(evaluator: Evaluator, source: Any, node: Node, table: Display = DICT) -> Display:
+    """Return ``table`` updated from a dict, a map, or a collection of pairs."""
+    if type(evaluator.peek(source)) is Cases:
+        merged = evaluator.each_object(source, lambda case: of_pairs(evaluator, case, node, table), node)
         return table if merged is NOTHING else merged
-    source = _as_dict(run, source, node)
-    pairs = listed(run, _items(run, source, node) if is_mapping(run.peek(source)) else source, node)
+    source = _as_dict(evaluator, source, node)
+    pairs = listed(evaluator, _items(evaluator, source, node) if is_mapping(evaluator.peek(source)) else source, node)
     keys = []
-    for pair, there in pairs.entries(run.terms):
-        both = run.rvalue(ordinary(run, pair, ["__iter__"], node), node)
-        if not isinstance(both, Display) or not is_sequence(both) or len(both.items) != 2 or both.there:
-            raise run.refuse(f"a dict of {describe(both)}", "give it pairs: (key, value)", node)
-        table = with_entry(run, table, *both.items, there, node)
-        keys.append(both.items[0])
-    if not pairs.is_ordered and any(equal(run, a, b, node).high for k, a in enumerate(keys) for b in keys[:k]):
-        raise run.refuse(f"in {node.text}, the order of a set decides which value a key gets", SORT_IT, node)
+    for pair, present in pairs.entries(evaluator.terms):
+        key_value = evaluator.rvalue(ordinary(evaluator, pair, ["__iter__"], node), node)
+        if (
+            not isinstance(key_value, Display)
+            or not is_sequence(key_value)
+            or len(key_value.items) != 2
+            or key_value.there
+        ):
+            raise evaluator.refuse(f"a dict of {describe(key_value)}", "give it pairs: (key, value)", node)
+        table = with_entry(evaluator, table, *key_value.items, present, node)
+        keys.append(key_value.items[0])
+    if not pairs.is_ordered and any(equal(evaluator, a, b, node).high for k, a in enumerate(keys) for b in keys[:k]):
+        raise evaluator.refuse(f"in {node.text}, the order of a set decides which value a key gets", SORT_IT, node)
     return table if pairs.is_ordered else replace(table, is_ordered=False)
 
 
-def demand_mapping(run: Evaluator, source: Any, node: Node) -> Any:
-    """Fail where Python does with ``**source``."""
-    content = run.peek(_as_dict(run, source, node))
+def demand_mapping(evaluator: Evaluator, source: Any, node: Node) -> Any:
+    """Reject ``**source`` if Python would."""
+    content = evaluator.peek(_as_dict(evaluator, source, node))
     if not is_dict(content) and not is_of(content, (types.MapType, types.OptionalType)):
-        raise run.fails(f"** before {describe(content)}", "make a dict of it: dict(...)", node)
+        raise evaluator.fails(f"** before {describe(content)}", "make a dict of it: dict(...)", node)
     return NONE
 
 
-def counted(run: Evaluator, collection: Any, node: Builtin) -> Display:
-    """``Counter(collection)``."""
-    terms, table = run.terms, replace(DICT, cls=Counter)
-    if is_dict(run.peek(_as_dict(run, collection, node))):
-        return of_pairs(run, collection, node, table)
-    demand_no_map(run, collection, node.arguments[0])
-    elements = listed(run, collection, node)
-    for item, there in elements.entries(terms):
-        more = terms.add(run.number(look_up(run, table, item, node), node), terms.int(1))
-        table = with_entry(run, table, item, integer(more), there, node)
+def counted(evaluator: Evaluator, collection: Any, node: Builtin) -> Display:
+    terms, table = evaluator.terms, replace(DICT, cls=Counter)
+    if is_dict(evaluator.peek(_as_dict(evaluator, collection, node))):
+        return of_pairs(evaluator, collection, node, table)
+    demand_no_map(evaluator, collection, node.arguments[0])
+    elements = listed(evaluator, collection, node)
+    for item, present in elements.entries(terms):
+        count = terms.add(evaluator.number(look_up(evaluator, table, item, node), node), terms.int(1))
+        table = with_entry(evaluator, table, item, integer(count), present, node)
     return table if elements.is_ordered else replace(table, is_ordered=False)
 
 
-def map_entry(run: Evaluator, base: Any, key: Any, node: Node) -> Any:
-    """The element of a map."""
-    of: types.MapType = base.type
-    domain = of.domain
+def map_entry(evaluator: Evaluator, base: Any, key: Any, node: Node) -> Any:
+    """Return the element of a map at ``key``. A key outside the domain is a model error."""
+    map_type: types.MapType = base.type
+    domain = map_type.domain
     if type(base) is Place and type(key) is Value and type(key.type) is types.IntType and key.leaves[0].is_const:
-        k = of.places.get(key.leaves[0].data) if type(domain) is types.IntType else None
-        if k is not None:  # as most are
-            return parts.known_element(run, base, k)
+        k = map_type.places.get(key.leaves[0].data) if type(domain) is types.IntType else None
+        if k is not None:  # fast path
+            return parts.known_element(evaluator, base, k)
 
-    def demand(holds: Expr, problem: str) -> None:
-        run.check(holds, f"{problem}, the domain of the map", node)
+    def require(holds: Expr, problem: str) -> None:
+        evaluator.check(holds, f"{problem}, the domain of the map", node)
 
     try:
-        got = convert(run.terms, run.rvalue(key, node), domain, demand)
+        converted = convert(evaluator.terms, evaluator.rvalue(key, node), domain, require)
     except Conversion as problem:
-        raise run.refuse(str(problem), f"keys of this map are of {domain}", node) from None
-    return parts.entry(run, base, scalar_index(run.terms, domain, got.leaf), node)
+        raise evaluator.refuse(str(problem), f"keys of this map are of {domain}", node) from None
+    return parts.entry(evaluator, base, scalar_index(evaluator.terms, domain, converted.leaf), node)
 
 
 def _view(pick: Callable[[Any, Any], Any]) -> Callable[..., Stream]:
-    """Keys, values or items. Each entry is read when a loop gets to it."""
+    """Return the method ``values`` or ``items``. Its view reads each entry only when a loop reaches it."""
 
-    def method(run: Evaluator, receiver: Any, node: Node) -> Stream:
-        terms, base = run.terms, run.held(receiver, node)
+    def method(evaluator: Evaluator, receiver: Any, node: Node) -> Stream:
+        terms, base = evaluator.terms, evaluator.held(receiver, node)
 
-        def of_map(note: Visit, going_on: GoingOn, is_all: bool | None) -> bool:
-            of = base.type
-            for k, key in enumerate(of.keys):
-                if going_on is None or going_on() is not terms.false:
-                    value = run.held(parts.entry(run, base, terms.int(k), node), node)
-                    note(pick(single(terms, of.domain, key), value), terms.true)
+        def visit_map(on_item: Visit, wants_more: GoingOn, is_all: bool | None) -> bool:
+            map_type = base.type
+            for k, key in enumerate(map_type.keys):
+                if wants_more is None or wants_more() is not terms.false:
+                    value = evaluator.held(parts.entry(evaluator, base, terms.int(k), node), node)
+                    on_item(pick(single(terms, map_type.domain, key), value), terms.true)
             return True
 
-        def of_dict(note: Visit, going_on: GoingOn, is_all: bool | None) -> bool:
-            def entry(key: Any, there: Expr) -> None:
-                table = run.rvalue(base, node)
-                same = [pair.items[1] for pair in table.items if pair.items[0] is key] if is_dict(table) else []
-                value = same[0] if len(same) == 1 else run.where(there, lambda: _get_any(run, base, key, node))
-                note(pick(key, value), there)
+        def visit_dict(on_item: Visit, wants_more: GoingOn, is_all: bool | None) -> bool:
+            def entry(key: Any, present: Expr) -> None:
+                table = evaluator.rvalue(base, node)
+                candidates = [pair.items[1] for pair in table.items if pair.items[0] is key] if is_dict(table) else []
+                value = (
+                    candidates[0]
+                    if len(candidates) == 1
+                    else evaluator.where(present, lambda: _get_any(evaluator, base, key, node))
+                )
+                on_item(pick(key, value), present)
 
-            return visit(run, base, node, entry, going_on)
+            return visit(evaluator, base, node, entry, wants_more)
 
         if is_of(base, types.MapType):
-            return Stream(of_map, is_view=True)
-        return Stream(of_dict, run.peek(base).is_ordered, is_view=True)
+            return Stream(visit_map, is_view=True)
+        return Stream(visit_dict, evaluator.peek(base).is_ordered, is_view=True)
 
     return method
 
 
-def _get_any(run: Evaluator, base: Any, key: Any, node: Node) -> Any:
-    return run.each_object(base, lambda one: _get(run, one, node, key, NOTHING), node)
+def _get_any(evaluator: Evaluator, base: Any, key: Any, node: Node) -> Any:
+    return evaluator.each_object(base, lambda case: _get(evaluator, case, node, key, NOTHING), node)
 
 
 _items = _view(lambda key, value: Display((key, value)))
 
 
-def _keys(run: Evaluator, receiver: Any, node: Node) -> Stream:
+def _keys(evaluator: Evaluator, receiver: Any, node: Node) -> Stream:
     base = Static(receiver.type.domain) if is_of(receiver, types.MapType) else receiver
 
-    def produce(note: Visit, going_on: GoingOn, is_all: bool | None) -> bool:
-        return visit(run, base, node, note, going_on)
+    def produce(on_item: Visit, wants_more: GoingOn, is_all: bool | None) -> bool:
+        return visit(evaluator, base, node, on_item, wants_more)
 
-    return Stream(produce, getattr(run.peek(base), "is_ordered", True), is_view=True)
+    return Stream(produce, getattr(evaluator.peek(base), "is_ordered", True), is_view=True)
 
 
-def _get(run: Evaluator, receiver: Any, node: Node, key: Any, default: Any = NONE, /) -> Any:
+def _get(evaluator: Evaluator, receiver: Any, node: Node, key: Any, default: Any = NONE, /) -> Any:
     if not is_of(receiver, types.MapType):
-        table = _table(run, receiver, key)
-        return _found(run, table, _hits(run, table, key, node), default)
-    got, fits = key_in(run, receiver.type.domain, key, node)
-    if got is None:
+        table = _table(evaluator, receiver, key)
+        return _found(evaluator, table, _hits(evaluator, table, key, node), default)
+    converted, fits = key_in(evaluator, receiver.type.domain, key, node)
+    if converted is None:
         return default
-    value = parts.entry(run, receiver, scalar_index(run.terms, receiver.type.domain, got.leaf), node)
-    return run.choose(fits, run.held(value, node), default)
+    value = parts.entry(evaluator, receiver, scalar_index(evaluator.terms, receiver.type.domain, converted.leaf), node)
+    return evaluator.choose(fits, evaluator.held(value, node), default)
 
 
-def _setdefault(run: Evaluator, receiver: Any, node: Node, key: Any, default: Any = NONE, /) -> Any:
-    value = _get(run, receiver, node, key, default)
-    assign(run, receiver, key, value, node)
+def _setdefault(evaluator: Evaluator, receiver: Any, node: Node, key: Any, default: Any = NONE, /) -> Any:
+    value = _get(evaluator, receiver, node, key, default)
+    assign(evaluator, receiver, key, value, node)
     return value
 
 
-def pop(run: Evaluator, receiver: Any, node: Node, key: Any, default: Any = None, /) -> Any:
-    """``receiver.pop(key)``."""
-    terms, box, table = run.terms, run.changeable(receiver, node), run.rvalue(receiver, node)
-    found = _hits(run, table, key, node)
+def pop(evaluator: Evaluator, receiver: Any, node: Node, key: Any, default: Any = None, /) -> Any:
+    terms, box, table = evaluator.terms, evaluator.changeable(receiver, node), evaluator.rvalue(receiver, node)
+    matches = _hits(evaluator, table, key, node)
     if default is None:
-        run.check(terms.or_(*found), "the dict has no such key", node)
-    pairs = zip(table.entries(terms), found, strict=True)
-    run.write(box, table.holding([(pair, terms.and_(there, terms.not_(hit))) for (pair, there), hit in pairs]), node)
-    return _found(run, table, found, NOTHING if default is None else default)
+        evaluator.check(terms.or_(*matches), "the dict has no such key", node)
+    pairs = zip(table.entries(terms), matches, strict=True)
+    evaluator.write(
+        box, table.holding([(pair, terms.and_(present, terms.not_(hit))) for (pair, present), hit in pairs]), node
+    )
+    return _found(evaluator, table, matches, NOTHING if default is None else default)
 
 
-def _update(run: Evaluator, receiver: Any, node: Node, other: Any, /) -> Any:
-    target = run.changeable(receiver, node)
+def _update(evaluator: Evaluator, receiver: Any, node: Node, other: Any, /) -> Any:
+    target = evaluator.changeable(receiver, node)
     if isinstance(target, Box):
-        if run.peek(target).cls is Counter:
-            raise run.refuse("update on a Counter", "count in a loop: counts[key] += 1", node)
+        if evaluator.peek(target).cls is Counter:
+            raise evaluator.refuse("update on a Counter", "count in a loop: counts[key] += 1", node)
         if type(other) is Display and len(other.items) == 1 and other.there is None:
-            key, value = of_pairs(run, other, node).items[0].items
-            assign(run, target, key, value, node)  # a loop over the dict can go on
+            key, value = of_pairs(evaluator, other, node).items[0].items
+            assign(
+                evaluator, target, key, value, node
+            )  # keeps the entries in place, so a loop over the dict can continue
         else:
-            run.write(target, of_pairs(run, other, node, run.rvalue(target, node)), node)
+            evaluator.write(target, of_pairs(evaluator, other, node, evaluator.rvalue(target, node)), node)
         return NONE
-    for pair, there in of_pairs(run, other, node).entries(run.terms):
+    for pair, present in of_pairs(evaluator, other, node).entries(evaluator.terms):
         key, value = pair.items
-        run.where(there, lambda: run.write(map_entry(run, target, key, node), value, node, in_place=False))  # noqa: B023
+        evaluator.where(
+            present,
+            lambda: evaluator.write(map_entry(evaluator, target, key, node), value, node, in_place=False),  # noqa: B023
+        )
     return NONE
 
 
-def _clear(run: Evaluator, receiver: Any, node: Node) -> Any:
-    run.write(run.changeable(receiver, node), run.peek(receiver).holding([]), node)
+def _clear(evaluator: Evaluator, receiver: Any, node: Node) -> Any:
+    evaluator.write(evaluator.changeable(receiver, node), evaluator.peek(receiver).holding([]), node)
     return NONE
 
 
-def _most_common(run: Evaluator, receiver: Any, node: Node, count: Any = None, /) -> Any:
-    pairs = listed(run, _items(run, receiver, node), node)
-    ranked = in_order(run, pairs, lambda pair: pair.items[1], run.terms.true, node)
+def _most_common(evaluator: Evaluator, receiver: Any, node: Node, count: Any = None, /) -> Any:
+    pairs = listed(evaluator, _items(evaluator, receiver, node), node)
+    ranked = in_order(evaluator, pairs, lambda pair: pair.items[1], evaluator.terms.true, node)
     if count is None or is_none(count):
-        return run.box(ranked)
-    most, zero = run.number(count, node), run.terms.int(0)
-    return run.box(sliced(run, ranked, (None, run.terms.ite(run.terms.lt(most, zero), zero, most), 1), node))
+        return evaluator.box(ranked)
+    limit, zero = evaluator.number(count, node), evaluator.terms.int(0)
+    return evaluator.box(
+        sliced(evaluator, ranked, (None, evaluator.terms.ite(evaluator.terms.lt(limit, zero), zero, limit), 1), node)
+    )
 
 
 OF_MAPS: dict[str, Callable[..., Any]] = {

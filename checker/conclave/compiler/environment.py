@@ -1,4 +1,4 @@
-"""What the environment asks of a model: who is up, who stands still, and whom a message reaches."""
+"""Calls the model's environment hooks: whether a process is up or paused, and whether a message reaches it."""
 
 from __future__ import annotations
 
@@ -14,65 +14,66 @@ from conclave.frontend.lowering import lower
 from conclave.language import types
 
 
-def is_within(run: Evaluator, of: types.Type, value: Any) -> Expr:
-    """Whether a number is one of a type; what is no number is told apart by its type alone."""
-    if not isinstance(of, types.IntType) or not isinstance(value, Value) or not isinstance(value.type, types.IntType):
-        return run.terms.true
-    terms = run.terms
-    return terms.and_(terms.le(terms.int(of.least), value.leaf), terms.le(value.leaf, terms.int(of.most)))
+def is_within(evaluator: Evaluator, value_type: types.Type, value: Any) -> Expr:
+    """Return the condition that an integer is in the range of a type. It is true for all other values."""
+    if (
+        not isinstance(value_type, types.IntType)
+        or not isinstance(value, Value)
+        or not isinstance(value.type, types.IntType)
+    ):
+        return evaluator.terms.true
+    terms = evaluator.terms
+    return terms.and_(
+        terms.le(terms.int(value_type.least), value.leaf), terms.le(value.leaf, terms.int(value_type.most))
+    )
 
 
-def is_up(run: Evaluator, which: Value, node: Node | None = None) -> Expr:
-    """Whether a node or another party takes steps and gets messages; see ``Model.is_up``."""
-    of, terms = run.model.party_type, run.terms
-    if of is None or not isinstance(which.type, types.IntType):
-        return _asked(run, "is_alive", [which], node)
-    is_party = is_within(run, of, which)
-    as_party = terms.narrow(which.leaf, of.least, of.most)
-    party_up = run.under(is_party, lambda: _party_is_up(run, of, as_party))
-    node_up = run.under(terms.not_(is_party), lambda: _asked(run, "is_alive", [which], node))
+def is_up(evaluator: Evaluator, process: Value, node: Node | None = None) -> Expr:
+    """Return the condition that a node or party takes steps and receives messages. See ``Model.is_up``."""
+    party_type, terms = evaluator.model.party_type, evaluator.terms
+    if party_type is None or not isinstance(process.type, types.IntType):
+        return _asked(evaluator, "is_alive", [process], node)
+    is_party = is_within(evaluator, party_type, process)
+    as_party = terms.narrow(process.leaf, party_type.least, party_type.most)
+    party_up = evaluator.under(is_party, lambda: _party_is_up(evaluator, party_type, as_party))
+    node_up = evaluator.under(terms.not_(is_party), lambda: _asked(evaluator, "is_alive", [process], node))
     return terms.or_(terms.and_(is_party, party_up), terms.and_(terms.not_(is_party), node_up))
 
 
-def _party_is_up(run: Evaluator, of: types.IntType, party: Expr) -> Expr:
-    """Whether a party that is no node is up."""
-    place = run.context.cells.places.get("party_is_up")
+def _party_is_up(evaluator: Evaluator, party_type: types.IntType, party: Expr) -> Expr:
+    place = evaluator.context.cells.places.get("party_is_up")
     if place is None:
-        return run.terms.true
-    up = run.context.load(parts.element(run, place, scalar_index(run.terms, of, party)))  # type: ignore[arg-type]
+        return evaluator.terms.true
+    up = evaluator.context.load(parts.element(evaluator, place, scalar_index(evaluator.terms, party_type, party)))  # type: ignore[arg-type]
     return up.leaf
 
 
-def never_returns(run: Evaluator, which: Value) -> Expr:
-    """Whether a node is down for good, in a model that can tell."""
-    return _asked(run, "never_returns", [which])
+def never_returns(evaluator: Evaluator, process: Value) -> Expr:
+    return _asked(evaluator, "never_returns", [process])
 
 
-def stands_still(run: Evaluator, which: Value, may_hang: bool) -> Expr:
-    """Whether a node takes no step though it is up: what ``is_paused`` says where the model has it.
-
-    may_hang: of steps that may hang by themselves, ``is_hung`` says so, too.
-    """
-    names = [name for name in ("is_paused", *(["is_hung"] if may_hang else [])) if hasattr(type(run.model), name)]
-    return run.terms.or_(*(_asked(run, name, [which]) for name in names))
+def stands_still(evaluator: Evaluator, process: Value, may_hang: bool) -> Expr:
+    """Return the condition that a node is paused or, for a rule that ``may_hang``, hung."""
+    names = [name for name in ("is_paused", *(["is_hung"] if may_hang else [])) if hasattr(type(evaluator.model), name)]
+    return evaluator.terms.or_(*(_asked(evaluator, name, [process]) for name in names))
 
 
-def gets_through(run: Evaluator, source: Value, target: Value, node: Node) -> Expr:
-    """Whether a message gets on its way: the target is up, and ``reaches`` says so where the model has it."""
-    up = is_up(run, target, node)
-    return run.terms.and_(up, _asked(run, "reaches", [source, target], node))
+def gets_through(evaluator: Evaluator, source: Value, target: Value, node: Node) -> Expr:
+    """Return the condition that a message enters its link: the target is up, and the model's ``reaches`` holds."""
+    up = is_up(evaluator, target, node)
+    return evaluator.terms.and_(up, _asked(evaluator, "reaches", [source, target], node))
 
 
-def _asked(run: Evaluator, name: str, of: list[Value], node: Node | None = None) -> Expr:
-    """What a method of the model says that the environment asks; true where it has none such."""
-    function = getattr(type(run.model), name, None)
+def _asked(evaluator: Evaluator, name: str, args: list[Value], node: Node | None = None) -> Expr:
+    """Call a pure Boolean method of the model. The result is true if the model has no such method."""
+    function = getattr(type(evaluator.model), name, None)
     if function is None:
-        return run.terms.true
+        return evaluator.terms.true
     position = None if node is None else node.position
-    effects = run.context.effects
-    result = run.call(function, [SelfReference(), *of], {}, position)
+    effects = evaluator.context.effects
+    result = evaluator.call(function, [SelfReference(), *args], {}, position)
     place = lower(function).position
-    if run.context.effects != effects:
+    if evaluator.context.effects != effects:
         raise ModelMistake(
             f"{name} may change the state or disable the step",
             "the environment calls it: compute without assigning",

@@ -1,4 +1,4 @@
-"""Expressions evaluated directly: slow, for tests and for single states."""
+"""Concrete evaluation of expressions. It is slow, and meant for tests and single states."""
 
 from __future__ import annotations
 
@@ -27,21 +27,21 @@ _BINARY: dict[Op, Callable[[Any, Any], Any]] = {
 
 
 def evaluate(roots: Sequence[Expr], cells: Sequence[Any]) -> list[Any]:
-    """The values of expressions in a state given by its cell values. Truth values are 0 and 1 or bools."""
-    known = _values(list(descend(roots)), cells)
-    return [known[root] for root in roots]
+    """Evaluate expressions in the state ``cells``. Booleans may be returned as 0 and 1."""
+    values = _values(list(descend(roots)), cells)
+    return [values[root] for root in roots]
 
 
 def _values(order: Sequence[Expr], cells: Sequence[Any]) -> dict[Expr, Any]:
-    """The values of expressions that are given with all their arguments before them."""
-    known: dict[Expr, Any] = {}
+    """Evaluate expressions that are listed in topological order."""
+    values: dict[Expr, Any] = {}
     for expr in order:
-        known[expr] = value_of(expr, [known[arg] for arg in expr.args], cells)
-    return known
+        values[expr] = value_of(expr, [values[arg] for arg in expr.args], cells)
+    return values
 
 
 def value_of(expr: Expr, args: list[Any], cells: Sequence[Any]) -> Any:
-    """The value of an expression whose arguments have these values."""
+    """Apply the operator of ``expr`` to the concrete values ``args``."""
     op = expr.op
     if op in _BINARY:
         return _BINARY[op](*args)
@@ -71,10 +71,10 @@ def value_of(expr: Expr, args: list[Any], cells: Sequence[Any]) -> Any:
         shift, width = expr.data
         return args[0] >> shift & ((1 << width) - 1)
     if op is Op.CONCAT:
-        value = at = 0
+        value = offset = 0
         for arg, width in zip(args, expr.data, strict=True):
-            value |= (arg & ((1 << width) - 1)) << at
-            at += width
+            value |= (arg & ((1 << width) - 1)) << offset
+            offset += width
         return value
     if op is Op.FIFO_EMPTY:
         return ()
@@ -88,7 +88,7 @@ def value_of(expr: Expr, args: list[Any], cells: Sequence[Any]) -> Any:
 
 
 class Evaluation:
-    """The steps of one system, state by state: every shared expression is evaluated once a state."""
+    """Computes the successors of concrete states, evaluating each shared expression once per state."""
 
     def __init__(self, system: TransitionSystem) -> None:
         self.system = system
@@ -100,20 +100,20 @@ class Evaluation:
         self._steps = list(descend(roots))
 
     def successors(self, cells: CellState) -> Iterator[tuple[Instance, int, CellState | None]]:
-        """Every enabled step: its instance, its label, and the cells after it (None where the model is at fault)."""
-        known = _values(self._steps, cells)
+        """Yield the instance, label and successor of each enabled step. The successor is None for a model error."""
+        values = _values(self._steps, cells)
         for instance in self.system.instances:
-            label = instance.label + (0 if instance.message_code is None else known[instance.message_code])
-            if known[instance.fault]:
+            label = instance.label + (0 if instance.message_code is None else values[instance.message_code])
+            if values[instance.fault]:
                 yield instance, label, None
-            elif known[instance.guard]:
+            elif values[instance.guard]:
                 after = list(cells)
                 for number, expr in instance.updates.items():
-                    value = known[expr]
+                    value = values[expr]
                     after[number] = value if isinstance(value, tuple) else int(value)
                 yield instance, label, tuple(after)
 
 
 def successors(system: TransitionSystem, cells: CellState) -> Iterator[tuple[Instance, int, CellState | None]]:
-    """The enabled steps of one state; see ``Evaluation``, which is quicker for several."""
+    """Return the enabled steps of one state. For many states, ``StepEvaluator`` is faster."""
     return Evaluation(system).successors(cells)

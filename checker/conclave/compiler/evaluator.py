@@ -1,7 +1,7 @@
-"""What all parts of a symbolic execution share: how things are read, held, converted and changed, and what is refused.
+"""The base class of symbolic execution: reading, converting and writing values, and reporting mistakes.
 
-An expression stands for a value, or for something that holds one: a ``Place``, an ``Alias`` or a ``Box``. ``held`` is
-what a local name keeps of it, and ``rvalue`` is the value at this moment.
+An expression evaluates to a value, or to a reference: a ``Place``, an ``Alias`` or a ``Box``. ``to_object`` turns that
+result into the object that a local variable is bound to. ``rvalue`` reads its current value.
 """
 
 from __future__ import annotations
@@ -65,7 +65,7 @@ _SIMPLE = frozenset({types.IntType, types.BoolType, types.EnumType})
 
 
 class WouldFail(ModelMistake):
-    """Python raises an exception here. If that is so for some cases of a value only, it is a fault where they occur."""
+    """Python would raise an exception here. If it does so for only some cases of a value, those are model errors."""
 
 
 class Evaluator(ABC):
@@ -77,161 +77,152 @@ class Evaluator(ABC):
         self.terms = context.terms
         self.aliases = Aliases(context)
         self.running: list[Frame] = []
-        """The functions being executed, the outermost first."""
         self.nested_loops = NestedLoops()
         self.mistakes: list[ModelMistake] | None = None
-        """Where they are collected, so that the execution goes on after each."""
+        """If set, mistakes are collected here and execution continues after each."""
         self.only_looks = False
-        """Whether arguments have been replaced by their values, so that they cannot be changed in place."""
+        """Whether arguments were replaced by their values for memoization, and so cannot be mutated."""
         self.consumer_changes: set[int] = set()
         """The indices in ``Context.history`` of the changes by which an iterator fills a collection."""
         self.names_read: list[tuple[Frame, str]] | None = None
-        """The local names that are read, while ``zip`` computes the elements of an iterator in advance."""
+        """The local variables read while ``zip`` computes the elements of an iterator in advance."""
 
     def within(self, context: Context) -> Evaluator:
-        """The same functions being executed, in another context."""
-        other = type(self)(self.model, context)
-        other.running, other.nested_loops = self.running, self.nested_loops
-        return other
+        evaluator = type(self)(self.model, context)
+        evaluator.running, evaluator.nested_loops = self.running, self.nested_loops
+        return evaluator
 
     @abstractmethod
     def evaluate(self, node: Expression, frame: Frame) -> Any:
-        """What an expression stands for."""
+        """Evaluate an expression to a value or a reference."""
 
     @abstractmethod
     def assign(self, target: Target, value: Any, node: Node, frame: Frame) -> None:
-        """Give a target a value that is ``held``."""
+        """Assign an object (see ``to_object``) to a target."""
 
     @abstractmethod
     def apply(self, callee: Any, arguments: Sequence[Any], named: dict[str, Any], node: Node) -> Any:
-        """The result of a call of anything, with arguments that are ``held``."""
+        """Call any kind of callee. The arguments are objects (see ``to_object``)."""
 
     @abstractmethod
     def call(self, function: Any, arguments: Sequence[Any], named: dict[str, Any], position: Position | None) -> Any:
-        """What a Python function or a ``Closure`` returns. ``position``: of the call."""
+        """Inline a Python function or a ``Closure`` at the call site ``position``, and return its result."""
 
     @abstractmethod
     def own_truth(self, thing: Any, node: Node) -> Any:
-        """The truth value of something whose class defines it; None for all others."""
+        """Return the truth value of an object whose class defines one, else None."""
 
     # Messages.
 
     def refuse(self, problem: str, remedy: str, node: Node) -> ModelMistake:
-        """A mistake at a node."""
         return ModelMistake(problem, remedy, node.position)
 
     def fails(self, problem: str, remedy: str, node: Node) -> ModelMistake:
-        """A mistake for which Python raises an exception, too."""
+        """Return a mistake for an operation on which Python also raises an exception."""
         return WouldFail(problem, remedy, node.position)
 
     def warn(self, kind: str, problem: str, remedy: str, node: Node) -> None:
-        """Tell the author of something that may not mean what it seems to."""
         warn(self.model, ModelWarning(kind, problem, remedy, node.position))
 
     def check(self, holds: Expr, problem: str, node: Node) -> None:
-        """Here ``holds`` must be true; otherwise the model is at fault."""
+        """Add a model error for the states in which ``holds`` is false."""
         if holds is not self.terms.true:
             self.context.check(holds, problem, node.position)
 
     # Reading.
 
-    def held(self, thing: Any, node: Node) -> Any:
-        """What a local name keeps of something."""
-        kind = type(thing)
+    def held(self, obj: Any, node: Node) -> Any:
+        """Return the object that a local variable would be bound to: scalars are read, mutable places aliased."""
+        kind = type(obj)
         if kind is Place:
-            if thing.type.is_scalar:
-                return self.context.load(thing)
-            return self.rvalue(thing, node) if is_instance_type(thing.type) else self.aliases.of(thing)
+            if obj.type.is_scalar:
+                return self.context.load(obj)
+            return self.rvalue(obj, node) if is_instance_type(obj.type) else self.aliases.of(obj)
         if kind is Value:
-            return thing if type(thing.type) in _SIMPLE else seen(self.terms, thing)
-        if kind is Alias and (thing.type.is_scalar or is_instance_type(thing.type)):
-            return self.rvalue(thing, node)
-        return thing
+            return obj if type(obj.type) in _SIMPLE else seen(self.terms, obj)
+        if kind is Alias and (obj.type.is_scalar or is_instance_type(obj.type)):
+            return self.rvalue(obj, node)
+        return obj
 
-    def rvalue(self, thing: Any, node: Node) -> Any:
-        """The value of something as it is now; the items of a ``Display`` stay as they are."""
-        kind = type(thing)
+    def rvalue(self, obj: Any, node: Node) -> Any:
+        """Return the current value of an object. The items of an ``Aggregate`` are not dereferenced."""
+        kind = type(obj)
         if kind is Value:
-            return thing if type(thing.type) in _SIMPLE else seen(self.terms, thing)
+            return obj if type(obj.type) in _SIMPLE else seen(self.terms, obj)
         if kind is Place:
-            return seen(self.terms, self.context.load(thing))
+            return seen(self.terms, self.context.load(obj))
         if kind is Box:
-            return self.rvalue(self.context.inside_of(thing), node)
+            return self.rvalue(self.context.inside_of(obj), node)
         if kind is Alias:
-            value, warning = self.aliases.read(thing, node)
+            value, warning = self.aliases.read(obj, node)
             if warning is not None:
                 warn(self.model, warning)
             return seen(self.terms, value)
-        if kind is Cases and any(isinstance(one, (Box, Alias, Value)) for one, _ in thing.cases):
-            return merged(self.terms, [(self._case(one, when, node), when) for one, when in thing.cases])
-        return thing
+        if kind is Cases and any(isinstance(case, (Box, Alias, Value)) for case, _ in obj.cases):
+            return merged(self.terms, [(self._case(case, guard, node), guard) for case, guard in obj.cases])
+        return obj
 
-    def _case(self, thing: Any, when: Expr, node: Node) -> Any:
-        path, self.context.path = self.context.path, self.terms.and_(self.context.path, when)
-        value = self.rvalue(thing, node)
+    def _case(self, obj: Any, guard: Expr, node: Node) -> Any:
+        path, self.context.path = self.context.path, self.terms.and_(self.context.path, guard)
+        value = self.rvalue(obj, node)
         self.context.path = path
         return value
 
-    def frozen(self, thing: Any, node: Node) -> Any:
-        """The value of something with the values of all that is in it."""
-        value = self.rvalue(thing, node)
+    def frozen(self, obj: Any, node: Node) -> Any:
+        """Return the current value of an object, dereferenced recursively."""
+        value = self.rvalue(obj, node)
         if type(value) is Display:
             return replace(value, items=tuple(self.frozen(item, node) for item in value.items))
         if type(value) is Cases and value.cases:
-            return Cases(tuple((self.frozen(one, node), when) for one, when in value.cases))
+            return Cases(tuple((self.frozen(case, node), guard) for case, guard in value.cases))
         return value
 
     def keep(self, node: Expression, frame: Frame) -> Any:
-        """What a local name would keep of an expression."""
         return self.held(self.evaluate(node, frame), node)
 
     def value(self, node: Expression, frame: Frame) -> Any:
-        """The value of an expression as it is now."""
         return self.rvalue(self.evaluate(node, frame), node)
 
     def condition(self, node: Expression, frame: Frame) -> Expr:
-        """The value of a condition."""
-        found: Value = self.evaluate(node, frame)
-        self.context.reach(node, found.leaves[0])
-        return found.leaves[0]
+        """Evaluate a condition, and log it for branch coverage."""
+        result: Value = self.evaluate(node, frame)
+        self.context.reach(node, result.leaves[0])
+        return result.leaves[0]
 
-    def quiet(self, node: Expression, what: str, frame: Frame) -> Any:
-        """As ``keep``, for an expression that must not change the state."""
+    def quiet(self, node: Expression, role: str, frame: Frame) -> Any:
+        """Like ``eval_object``, but reject side effects. ``role`` names the expression in the message."""
         effects = self.context.effects
         value = self.keep(node, frame)
         if self.context.effects != effects:
-            problem = f"{what} may change the state or disable the step"
+            problem = f"{role} may change the state or disable the step"
             raise self.refuse(problem, "compute it on a line of its own before", node)
         return value
 
     def static(self, value: Any, node: Node) -> Any:
-        """What a Python object that a name stands for means while compiling."""
+        """Return the symbolic value of a Python object, such as a global constant."""
         if isinstance(value, (Parameter, Domain)):
             problem = f"{node.text} is a declaration, not its value in this model"
             raise self.refuse(problem, _through_self(type(self.model), value, node.text), node)
-        found = from_plain(self.terms, value)
-        may_change = isinstance(value, (list, set, dict)) or (
+        symbolic = from_plain(self.terms, value)
+        is_mutable = isinstance(value, (list, set, dict)) or (
             is_record_class(type(value)) and not is_frozen(type(value))
         )
-        return Box(found, self.terms.true, node.text) if may_change and type(found) is not Opaque else found
+        return Box(symbolic, self.terms.true, node.text) if is_mutable and type(symbolic) is not Opaque else symbolic
 
     def box(self, content: Any) -> Box:
-        """A new object that may change."""
         return Box(content, self.context.path)
 
     def enum_of(self, value: Any) -> type[Enum] | None:
-        """The enum class that something stands for, if it is one."""
-        inside = value.value if isinstance(value, Static) else None
-        return inside if isinstance(inside, type) and issubclass(inside, Enum) else None
+        cls = value.value if isinstance(value, Static) else None
+        return cls if isinstance(cls, type) and issubclass(cls, Enum) else None
 
-    # Decisions.
+    # Branches.
 
     def choose(self, condition: Expr, a: Any, b: Any) -> Any:
-        """One of two things that are ``held``."""
         return choose(self.terms, condition, a, b)
 
     def under(self, condition: Expr, compute: Callable[[], Expr]) -> Expr:
-        """What ``compute`` returns when executed only where ``condition`` holds; false where it is never executed."""
+        """Execute ``compute`` under ``condition``. Return its Boolean result, or false if it is unreachable."""
         if condition is self.terms.true:
             return compute()
         result = [self.terms.false]
@@ -239,21 +230,23 @@ class Evaluator(ABC):
         return result[-1]
 
     def where(self, condition: Expr, compute: Callable[[], Any]) -> Any:
-        """The same for any result; ``NOTHING`` where it is never executed."""
+        """Execute ``compute`` under ``condition``. Return its result, or ``NOTHING`` if it is unreachable."""
         result = [NOTHING]
         self.context.branch(condition, lambda: result.append(compute()), lambda: None)
         return result[-1]
 
-    def each(self, thing: Any, compute: Callable[[Any], Any], node: Node) -> Any:
-        """What ``compute`` makes of something; of ``Cases``, what it makes of the one that occurs."""
-        if type(thing) is not Cases:
-            return compute(thing)
+    def each(self, obj: Any, compute: Callable[[Any], Any], node: Node) -> Any:
+        """Apply ``compute`` to an object. For ``Cases``, apply it to each case under its guard and merge the
+        results.
+        """
+        if type(obj) is not Cases:
+            return compute(obj)
         context, failures = self.context, []
 
-        def attempt(one: Any) -> Any:
+        def attempt(case: Any) -> Any:
             start = context.path
             try:
-                return self.held(self.each(one, compute, node), node)
+                return self.held(self.each(case, compute, node), node)
             except WouldFail as failure:
                 if context.path is not start or context.base is not start:
                     raise
@@ -261,68 +254,67 @@ class Evaluator(ABC):
                 context.check(self.terms.false, failure.problem, failure.position)
                 return NOTHING
 
-        results = [(self.where(when, lambda one=one: attempt(one)), when) for one, when in thing.cases]  # type: ignore[misc]
+        results = [(self.where(guard, lambda case=case: attempt(case)), guard) for case, guard in obj.cases]  # type: ignore[misc]
         if failures and len(failures) == len(results):
             raise failures[-1]
         return merged(self.terms, results)
 
-    def holds_of(self, thing: Any, compute: Callable[[Any], Expr], node: Node) -> Expr:
-        """The same for a condition."""
-        found = self.each(thing, lambda one: truth(compute(one)), node)
-        return self.terms.false if found is NOTHING else found.leaves[0]
+    def holds_of(self, obj: Any, compute: Callable[[Any], Expr], node: Node) -> Expr:
+        """Like ``map_cases``, for a function that returns a condition."""
+        result = self.each(obj, lambda case: truth(compute(case)), node)
+        return self.terms.false if result is NOTHING else result.leaves[0]
 
-    # Kinds of values.
+    # Conversions.
 
-    def convert(self, value: Any, of: types.Type, node: Node) -> Value:
-        """``value`` as a value of type ``of``, with a check where that may fail."""
+    def convert(self, value: Any, value_type: types.Type, node: Node) -> Value:
+        """Convert a value to a type, with a check if the conversion may fail."""
 
-        def demand(holds: Expr, problem: str) -> None:
+        def require(holds: Expr, problem: str) -> None:
             if isinstance(problem, Bound):
                 self.context.bound(holds, problem)
                 self.context.cut.add(problem.cut)
             else:
                 self.check(holds, problem, node)
 
-        if type(value) is Value and value.type is of:
+        if type(value) is Value and value.type is value_type:
             return value
         try:
-            return convert(self.terms, self.frozen(value, node), of, demand)
+            return convert(self.terms, self.frozen(value, node), value_type, require)
         except Conversion as problem:
             raise self.refuse(
-                str(problem), SORT_IT if str(problem) == NO_ORDER else self.how_to_make(of), node
+                str(problem), SORT_IT if str(problem) == NO_ORDER else self.how_to_make(value_type), node
             ) from None
 
-    def stored(self, thing: Any, of: types.Type, node: Node) -> Value:
-        """``thing`` as what a part of the state holds; see ``Context.keeps_numbers``."""
-        context, value = self.context, self.rvalue(thing, node)
-        if isinstance(of, types.IntType) and type(value) is Cases:
-            value = self.each(value, lambda one: self._as_number(one, of, node), node)
-        inside = value.type if isinstance(value, Value) else None
-        inside = inside.of if isinstance(inside, types.OptionalType) else inside
-        if not isinstance(of, types.IntType) or inside is None:
-            return self.convert(value, of, node)
-        if is_int_enum(inside):
+    def stored(self, obj: Any, value_type: types.Type, node: Node) -> Value:
+        """Convert an object for storing it in the state. See ``Context.defer_range_checks``."""
+        context, value = self.context, self.rvalue(obj, node)
+        if isinstance(value_type, types.IntType) and type(value) is Cases:
+            value = self.each(value, lambda case: self._as_number(case, value_type, node), node)
+        source_type = value.type if isinstance(value, Value) else None
+        source_type = source_type.of if isinstance(source_type, types.OptionalType) else source_type
+        if not isinstance(value_type, types.IntType) or source_type is None:
+            return self.convert(value, value_type, node)
+        if is_int_enum(source_type):
             value = integer(self.number(value, node))
-            inside = value.type
-        if not context.keeps_numbers or not isinstance(inside, types.IntType):
+            source_type = value.type
+        if not context.keeps_numbers or not isinstance(source_type, types.IntType):
             before = len(context.checks)
-            found = self.convert(value, of, node)
+            result = self.convert(value, value_type, node)
             context.leaves_range |= len(context.checks) > before
-            return found
-        leaf, terms = self.convert(value, inside, node).leaf, self.terms
-        holds = terms.and_(terms.le(terms.int(of.least), leaf), terms.le(leaf, terms.int(of.most)))
-        context.check(holds, f"a number leaves {of}", node.position, is_assertion=True)
-        return Value(of, (leaf,))
+            return result
+        leaf, terms = self.convert(value, source_type, node).leaf, self.terms
+        holds = terms.and_(terms.le(terms.int(value_type.least), leaf), terms.le(leaf, terms.int(value_type.most)))
+        context.check(holds, f"a number leaves {value_type}", node.position, is_assertion=True)
+        return Value(value_type, (leaf,))
 
-    def _as_number(self, value: Any, of: types.Type, node: Node) -> Value:
+    def _as_number(self, value: Any, value_type: types.Type, node: Node) -> Value:
         value = value.base or value if isinstance(value, Opaque) else value
         if not isinstance(value, Value) or isinstance(value.type, types.BoolType):
-            raise self.fails(f"{describe(value)} is no value of {of}", self.how_to_make(of), node)
+            raise self.fails(f"{describe(value)} is no value of {value_type}", self.how_to_make(value_type), node)
         return integer(self.number(value, node))
 
-    def how_to_make(self, of: types.Type) -> str:
-        """The remedy where a value of the type is needed."""
-        inner = of.of if isinstance(of, types.OptionalType) else of
+    def how_to_make(self, wanted: types.Type) -> str:
+        inner = wanted.of if isinstance(wanted, types.OptionalType) else wanted
         inner = inner.variants[0] if isinstance(inner, UnionType) else inner
         if isinstance(inner, types.EnumType):
             return f"write a member: {inner}.{inner.members[0].name}"
@@ -333,92 +325,97 @@ class Evaluator(ABC):
             fields = ", ".join(f"{field}=..." for field in inner.names)
             return f"make one: self.{names[0] if names else '...'}({fields})"
         if isinstance(inner, types.IntType):
-            return f"a value of {of} is needed here; // divides whole numbers, and int(...) makes one of a truth value"
+            return (
+                f"a value of {wanted} is needed here; // divides whole numbers, and int(...) makes one of a truth value"
+            )
         if isinstance(inner, types.SetType):
-            return f"a value of {of} is needed here; the empty one is set()"
-        return f"a value of {of} is needed here"
+            return f"a value of {wanted} is needed here; the empty one is set()"
+        return f"a value of {wanted} is needed here"
 
-    def _declares(self, name: str, of: types.Type) -> bool:
-        """Whether an attribute of the model's class is a declaration of this type."""
+    def _declares(self, name: str, value_type: types.Type) -> bool:
         value = inspect.getattr_static(type(self.model), name, None)
-        return isinstance(value, Domain) and name not in self.model.variables and self.model._resolve(value) == of
+        return (
+            isinstance(value, Domain) and name not in self.model.variables and self.model._resolve(value) == value_type
+        )
 
-    def fits(self, value: Any, of: types.Type, node: Node) -> tuple[Value | None, Expr]:
-        """``value`` as a value of type ``of`` (None if it never is one), and whether it is one."""
-        demands: list[Expr] = []
+    def fits(self, value: Any, value_type: types.Type, node: Node) -> tuple[Value | None, Expr]:
+        """Return the converted value (None if it never converts) and the condition under which it converts."""
+        conditions: list[Expr] = []
 
-        def demand(holds: Expr, problem: str) -> None:
-            demands.extend([] if isinstance(problem, Bound) else [holds])
+        def require(holds: Expr, problem: str) -> None:
+            conditions.extend([] if isinstance(problem, Bound) else [holds])
 
         try:
-            got = convert(self.terms, self.frozen(value, node), of, demand)
+            converted = convert(self.terms, self.frozen(value, node), value_type, require)
         except Conversion:
             return None, self.terms.false
-        return got, self.terms.and_(*demands)
+        return converted, self.terms.and_(*conditions)
 
     def present(self, base: Any, problem: str, node: Node) -> Any:
-        """What an optional value or place holds; None is a fault of the model. Others stand for themselves."""
+        """Unwrap an optional value or place, with a model error for None. Other objects are returned unchanged."""
         if is_none(base):
             raise self.fails(problem, "ask for None before: if ... is not None", node)
         if not is_of(base, types.OptionalType) or is_instance_type(base.type):
             return base
         inner: Any
         if isinstance(base, Value) or base.type.is_scalar:
-            inner, is_there = unwrap(self.terms, self.rvalue(base, node))
+            inner, present = unwrap(self.terms, self.rvalue(base, node))
         else:
             place = base.place if isinstance(base, Alias) else base
-            inside = place.part(base.type.of, 1, place.text)._replace(optional=True, depth=place.depth)
+            payload = place.part(base.type.of, 1, place.text)._replace(optional=True, depth=place.depth)
             if isinstance(base, Alias):
-                copy, is_there = unwrap(self.terms, self.aliases.shown(base, node))
-                inner = self.aliases.part(base, inside, copy)
+                copy, present = unwrap(self.terms, self.aliases.shown(base, node))
+                inner = self.aliases.part(base, payload, copy)
                 if self.aliases.is_live(base) is self.terms.true:
                     self.aliases.wake(inner)
             else:
-                inner, is_there = inside, self.context.load(place.part(types.BoolType(), 0, place.text)).leaf
-        self.check(is_there, problem, node)
+                inner, present = payload, self.context.load(place.part(types.BoolType(), 0, place.text)).leaf
+        self.check(present, problem, node)
         return inner
 
     def whole(self, value: Any, node: Node) -> Any:
-        """An operand: of an optional set (and the like) what it holds."""
+        """Unwrap an operand that is an optional set or another optional compound value."""
         if isinstance(value, Value) and not value.type.is_scalar:
             return self.present(value, "None as an operand", node)
         return value
 
-    def number(self, thing: Any, node: Node) -> Expr:
-        """A number; truth values count as 0 and 1, and None is a fault of the model."""
-        if type(thing) is Value and type(thing.type) is types.IntType:  # as most are
-            return thing.leaves[0]
-        value = self.rvalue(thing, node)
+    def number(self, obj: Any, node: Node) -> Expr:
+        """Return an object as an integer. Booleans count as 0 and 1, and None is a model error."""
+        if type(obj) is Value and type(obj.type) is types.IntType:  # fast path
+            return obj.leaves[0]
+        value = self.rvalue(obj, node)
         if type(value) is Cases:
-            found = self.each(value, lambda one: integer(self.number(one, node)), node)
-            return self.terms.int(0) if found is NOTHING else found.leaves[0]
+            result = self.each(value, lambda case: integer(self.number(case, node)), node)
+            return self.terms.int(0) if result is NOTHING else result.leaves[0]
         if isinstance(value, Opaque) and isinstance(value.value, int):
             value = value.base
         remedy = "compute with numbers only"
         if isinstance(value, Value):
-            of = value.type.of if isinstance(value.type, types.OptionalType) else value.type
-            if isinstance(of, (types.IntType, types.BoolType)) or is_int_enum(of):
-                value = value if of is value.type else self.present(value, "None where a number is needed", node)
+            value_type = value.type.of if isinstance(value.type, types.OptionalType) else value.type
+            if isinstance(value_type, (types.IntType, types.BoolType)) or is_int_enum(value_type):
+                value = (
+                    value if value_type is value.type else self.present(value, "None where a number is needed", node)
+                )
                 return (
                     member_number(self.terms, value)
-                    if isinstance(of, types.EnumType)
+                    if isinstance(value_type, types.EnumType)
                     else self.terms.number(value.leaf)
                 )
-            if isinstance(of, types.CounterType):
+            if isinstance(value_type, types.CounterType):
                 remedy = f"it is known by its distance from others only: compare two of {value.type}"
         refuse = self.fails if is_none(value) else self.refuse
         raise refuse(f"{describe(value)} where a number is needed", remedy, node)
 
-    def truth(self, thing: Any, node: Node) -> Expr:
-        """The truth of a value, as Python has it."""
-        if type(thing) is Value and type(thing.type) is types.BoolType:  # as most are
-            return thing.leaves[0]
-        of = thing.type if isinstance(thing, Alias) else None
-        if isinstance(of, types.OptionalType) and isinstance(of.of, types.RecordType):
-            thing = self.aliases.shown(thing, node)  # no change in place makes a record None
-        terms, value = self.terms, self.rvalue(thing, node)
+    def truth(self, obj: Any, node: Node) -> Expr:
+        """Return the truth value of an object, with Python's semantics."""
+        if type(obj) is Value and type(obj.type) is types.BoolType:  # fast path
+            return obj.leaves[0]
+        value_type = obj.type if isinstance(obj, Alias) else None
+        if isinstance(value_type, types.OptionalType) and isinstance(value_type.of, types.RecordType):
+            obj = self.aliases.shown(obj, node)  # mutation cannot turn a record into None
+        terms, value = self.terms, self.rvalue(obj, node)
         if isinstance(value, Cases):
-            return self.holds_of(value, lambda one: self.truth(one, node), node)
+            return self.holds_of(value, lambda case: self.truth(case, node), node)
         value = self.own_truth(value, node) or value
         if isinstance(value, Value):
             return self._truth_of_value(value, node)
@@ -436,58 +433,59 @@ class Evaluator(ABC):
         raise self.refuse(f"{describe(value)} used as a truth value", remedy, node)
 
     def _truth_of_value(self, value: Value, node: Node) -> Expr:
-        terms, of = self.terms, value.type
-        if isinstance(of, types.BoolType):
+        terms, value_type = self.terms, value.type
+        if isinstance(value_type, types.BoolType):
             return value.leaf
-        if isinstance(of, WideSetType):
+        if isinstance(value_type, WideSetType):
             return terms.or_(*value.leaves)
-        if isinstance(of, (types.IntType, types.SetType, types.BagType)):
+        if isinstance(value_type, (types.IntType, types.SetType, types.BagType)):
             return terms.not_(terms.eq(value.leaf, terms.int(0)))
-        if isinstance(of, types.FifoType):
+        if isinstance(value_type, types.FifoType):
             return terms.lt(terms.int(0), terms.length(value.leaf))
-        if isinstance(of, (types.RecordType, types.MapType)):
+        if isinstance(value_type, (types.RecordType, types.MapType)):
             return terms.true
-        inner, present = unwrap(terms, value) if isinstance(of, types.OptionalType) else (value, None)
+        inner, present = unwrap(terms, value) if isinstance(value_type, types.OptionalType) else (value, None)
         if isinstance(inner.type, (types.EnumType, LiteralType)):
-            truths = [terms.bool(bool(one)) for one in inner.type.values()]
+            truths = [terms.bool(bool(member)) for member in inner.type.values()]
             if present is not None or isinstance(inner.type.first, int | str):
                 return terms.and_(present or terms.true, terms.pick(inner.leaf, truths))
         elif present is not None:
             return terms.and_(present, self._truth_of_value(inner, node))
         remedy = (
-            "compare it with a member" if isinstance(of, types.EnumType) else "compare it: with None, or with a value"
+            "compare it with a member"
+            if isinstance(value_type, types.EnumType)
+            else "compare it: with None, or with a value"
         )
         raise self.refuse(f"{describe(value)} used as a truth value", remedy, node)
 
-    # Changing.
+    # Writing.
 
-    def changeable(self, thing: Any, node: Node) -> Place | Box:
-        """Where changes of something go; raises ``ModelMistake`` where it cannot change."""
-        if isinstance(thing, Alias):
-            return self.aliases.place(thing, node)
-        if isinstance(thing, Place):
-            return thing
-        if not isinstance(thing, Box):
+    def changeable(self, obj: Any, node: Node) -> Place | Box:
+        """Return the place or box behind an object. Raise ``ModelMistake`` if the object is immutable."""
+        if isinstance(obj, Alias):
+            return self.aliases.place(obj, node)
+        if isinstance(obj, Place):
+            return obj
+        if not isinstance(obj, Box):
             remedy = "change a copy, and assign that: new = old.copy()"
-            if isinstance(thing, Display) and thing.kind in ("tuple", "record"):
-                remedy = "make a new one" + (": dataclasses.replace(old, field=...)" if thing.kind == "record" else "")
-            raise self.refuse(f"{node.text} changes {describe(thing)} that cannot change", remedy, node)
-        if thing.constant is not None:
+            if isinstance(obj, Display) and obj.kind in ("tuple", "record"):
+                remedy = "make a new one" + (": dataclasses.replace(old, field=...)" if obj.kind == "record" else "")
+            raise self.refuse(f"{node.text} changes {describe(obj)} that cannot change", remedy, node)
+        if obj.constant is not None:
             remedy = (
-                f"declare a variable: {thing.constant.removeprefix('self.').lower()} = Map(...), Set(...) or Fifo(...)"
+                f"declare a variable: {obj.constant.removeprefix('self.').lower()} = Map(...), Set(...) or Fifo(...)"
             )
-            raise self.refuse(f"{thing.constant} is a constant, which no rule changes", remedy, node)
-        if thing in self.context.stored:
-            problem = f"{node.text} changes {describe(thing)} that a variable has been given a copy of"
+            raise self.refuse(f"{obj.constant} is a constant, which no rule changes", remedy, node)
+        if obj in self.context.stored:
+            problem = f"{node.text} changes {describe(obj)} that a variable has been given a copy of"
             raise self.refuse(problem, "assign it to the variable after the last change, or assign a .copy()", node)
-        return thing
+        return obj
 
     def _note(self, change: Change, node: Node) -> None:
         if (warning := self.aliases.note(change, node)) is not None:
             warn(self.model, warning)
 
     def write(self, target: Place | Box, value: Any, node: Node, in_place: bool = True) -> None:
-        """Let a part of the state or a box hold another value."""
         context = self.context
         self._note(Change(target, context.path, in_place), node)
         if isinstance(target, Place):
@@ -499,58 +497,59 @@ class Evaluator(ABC):
             context.refill(target, value)
 
     def update(self, target: Place | Box, k: int, change: Callable[[Expr], Expr], node: Node) -> None:
-        """Replace leaf ``k`` of a part of the state, or of the value in a box, by a function of what it holds."""
+        """Replace leaf ``k`` of a place or a boxed value with ``change(old_value)``."""
         context = self.context
         self._note(Change(target, context.path, True), node)
         if isinstance(target, Place):
             context.update(target, k, change, node.position)
         else:
-            of, leaves = context.inside_of(target)
-            context.refill(target, Value(of, (*leaves[:k], change(leaves[k]), *leaves[k + 1 :])))
+            value_type, leaves = context.inside_of(target)
+            context.refill(target, Value(value_type, (*leaves[:k], change(leaves[k]), *leaves[k + 1 :])))
 
     def assign_inside(self, box: Box, content: Any, part: Any) -> None:
-        """Let a box hold a list or dict in which one index or key has another value; see ``Context.inside_of``."""
+        """Store a list or dict that differs only at the index or key ``part``. See ``Context.load_box``."""
         self.context.history.append(Change(box, self.context.path, False))
         self.context.refill(box, content, part)
 
-    def each_object(self, thing: Any, compute: Callable[[Any], Any], node: Node) -> Any:
-        """As ``each``; while ``compute`` runs, a box that it is given holds no ``Cases``."""
+    def each_object(self, obj: Any, compute: Callable[[Any], Any], node: Node) -> Any:
+        """Like ``map_cases``, but also split on ``Cases`` inside a box, so that ``compute`` never sees them."""
         context = self.context
 
-        def settled(one: Any) -> Any:
-            content = context.heap.get(one, one.first) if type(one) is Box else None
+        def split_box(reference: Any) -> Any:
+            content = context.heap.get(reference, reference.first) if type(reference) is Box else None
             if type(content) is not Cases:
-                return compute(one)
+                return compute(reference)
 
-            def holding(case: Any) -> Any:
-                context.heap = {**context.heap, one: case}
-                return compute(one)
+            def with_content(case: Any) -> Any:
+                context.heap = {**context.heap, reference: case}
+                return compute(reference)
 
-            return self.each(content, holding, node)
+            return self.each(content, with_content, node)
 
-        return self.each(thing, settled, node)
+        return self.each(obj, split_box, node)
 
-    def note_stored(self, thing: Any, target: Place | Box) -> None:
-        """Note that objects have been copied into a variable, in which Python would see their later changes."""
-        if type(thing) is not Value and isinstance(target, Place):
-            for box in self.boxes_in(thing):
+    def note_stored(self, obj: Any, target: Place | Box) -> None:
+        """Record that boxes were copied into a state variable, where Python would see their later changes."""
+        if type(obj) is not Value and isinstance(target, Place):
+            for box in self.boxes_in(obj):
                 self.context.stored.setdefault(box, target)
 
-    def boxes_in(self, thing: Any) -> Iterator[Any]:
-        """The boxes that can be reached from something."""
-        content = self.peek(thing)
-        if type(thing) is Box:
-            yield thing
-        for one in content.items if type(content) is Display else [one for one, _ in getattr(content, "cases", ())]:
-            yield from self.boxes_in(one)
+    def boxes_in(self, obj: Any) -> Iterator[Any]:
+        content = self.peek(obj)
+        if type(obj) is Box:
+            yield obj
+        for child in (
+            content.items if type(content) is Display else [child for child, _ in getattr(content, "cases", ())]
+        ):
+            yield from self.boxes_in(child)
 
-    def peek(self, thing: Any) -> Any:
-        """What a box holds, only to tell what kind of thing it is; anything else as it is."""
-        return self.context.heap.get(thing, thing.first) if type(thing) is Box else thing
+    def peek(self, obj: Any) -> Any:
+        """Return the content of a box without recording a read, for type tests. Other objects are unchanged."""
+        return self.context.heap.get(obj, obj.first) if type(obj) is Box else obj
 
 
 def _through_self(cls: type, declaration: Parameter | Domain[Any], written: str) -> str:
-    """How a rule gets at a declaration that it names directly."""
+    """Return advice for a rule that names a declaration directly instead of through ``self``."""
     for name in dir(cls):
         if inspect.getattr_static(cls, name, None) is declaration:
             return f"write self.{name}"

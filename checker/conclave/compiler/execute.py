@@ -1,4 +1,4 @@
-"""Symbolic execution of statements and functions. Calls are inlined, loops unrolled."""
+"""Symbolic execution of statements and functions. Calls are inlined and loops are unrolled."""
 
 from __future__ import annotations
 
@@ -41,67 +41,67 @@ from conclave.frontend.lowering import lower
 from conclave.language.types import BoolType
 
 Ways = list[tuple[Expr, Names]]
-"""Paths that have left a block before its end, each with the local names as they were there."""
+"""The paths that left a block early, each with its local variables at that point."""
 
 
 @dataclass
 class Loop:
-    """A loop being executed: the paths that have left it, and those that have gone on to its next turn."""
+    """The pending ``break`` and ``continue`` paths of a loop."""
 
     broken: Ways = field(default_factory=list)
     continued: Ways = field(default_factory=list)
 
 
 def execute_function(
-    run: Evaluator, callee: Any, arguments: Sequence[Any], named: dict[str, Any], position: Position | None
+    evaluator: Evaluator, callee: Any, arguments: Sequence[Any], keywords: dict[str, Any], position: Position | None
 ) -> Any:
-    """What a Python function or a ``Closure`` returns, executed where the context stands. ``position``: of the call."""
+    """Inline a Python function or a ``Closure`` at the call site ``position``, and return its result."""
     is_inner = isinstance(callee, Closure)
     function = callee.function if is_inner else lower(callee)
-    if function.refusals and run.mistakes is None:
+    if function.refusals and evaluator.mistakes is None:
         raise function.refusals[0]
-    if any(frame.function is function for frame in run.running):
+    if any(frame.function is function for frame in evaluator.running):
         remedy = "recursion is not part of the language: use a loop, with a list of what is left to do"
         raise ModelMistake(f"{function.name} calls itself, directly or through others", remedy, position)
 
     def default(name: str) -> Any:
-        return callee.defaults[name] if is_inner else run.static(default_of(function, name), function)
+        return callee.defaults[name] if is_inner else evaluator.static(default_of(function, name), function)
 
-    names = bind(function, arguments, named, position, default, lambda rest: Display(tuple(rest)))
-    frame = Frame(function, names, run.context.path, callee.around if is_inner else None)
-    run.running.append(frame)
+    names = bind(function, arguments, keywords, position, default, lambda rest: Display(tuple(rest)))
+    frame = Frame(function, names, evaluator.context.path, callee.around if is_inner else None)
+    evaluator.running.append(frame)
     try:
-        writes = run.context.writes
-        if len(run.running) > 1:
-            result = Executor(run, frame).result()
+        writes = evaluator.context.writes
+        if len(evaluator.running) > 1:
+            result = Executor(evaluator, frame).result()
         else:
             with deep_stack():
-                result = Executor(run, frame).result()
-        if not is_of(result, BoolType) and is_predicate(run, callee):
-            check_result(run, function, result)
-        return NO_RESULT if is_none(result) and writes == run.context.writes and forgets_return(function) else result
+                result = Executor(evaluator, frame).result()
+        if not is_of(result, BoolType) and is_predicate(evaluator, callee):
+            check_result(evaluator, function, result)
+        return (
+            NO_RESULT if is_none(result) and writes == evaluator.context.writes and forgets_return(function) else result
+        )
     except RecursionError:
-        if len(run.running) > 1:
+        if len(evaluator.running) > 1:
             raise
         problem = f"{function.name} is nested too deeply: it goes through hundreds of calls, or of ifs that return"
         raise ModelMistake(problem, "look values up in a dict or a tuple, or write a loop", function.position) from None
     finally:
-        run.running.pop()
+        evaluator.running.pop()
 
 
 class Executor:
-    """Executes the statements of one function."""
-
-    def __init__(self, run: Evaluator, frame: Frame) -> None:
-        self.run, self.frame = run, frame
-        self.context, self.terms = run.context, run.terms
+    def __init__(self, evaluator: Evaluator, frame: Frame) -> None:
+        self.run, self.frame = evaluator, frame
+        self.context, self.terms = evaluator.context, evaluator.terms
         self.loops: list[Loop] = []
         self.returns: list[tuple[Expr, Any, Names]] = []
         self.ended = 0
-        """How many paths have ended within the function, by a return or a failure."""
+        """The number of paths that have ended in this function, by a return or a failure."""
 
     def result(self) -> Any:
-        """Execute the body; what it returns."""
+        """Execute the body, and merge the values returned on all paths."""
         context, frame, path = self.context, self.frame, self.context.path
         self.block(frame.function.body)
         if context.path is not self.terms.false:
@@ -117,8 +117,7 @@ class Executor:
         return result
 
     def block(self, statements: Block) -> None:
-        """Execute statements one after the other."""
-        context, run = self.context, self.run
+        context, evaluator = self.context, self.run
         for k, statement in enumerate(statements):
             if context.path is self.terms.false:
                 return
@@ -131,17 +130,17 @@ class Executor:
                     return
             except (TooLarge, ModelMistake, Disabled) as problem:
                 if isinstance(problem, TooLarge):
-                    problem = run.refuse(
+                    problem = evaluator.refuse(
                         "a number here may pass 2^62", "bound it: give variables smaller ranges", statement
                     )
-                if run.mistakes is None:
+                if evaluator.mistakes is None:
                     raise problem from None
                 context.path, context.base, context.enabled = path, base, self.terms.true
                 if isinstance(problem, ModelMistake):
-                    self._go_on(statement, problem, run.mistakes)
+                    self._go_on(statement, problem, evaluator.mistakes)
 
     def _go_on(self, statement: core.Statement, mistake: ModelMistake, mistakes: list[ModelMistake]) -> None:
-        """Note a mistake, and look for more behind it. What the statement would assign fits anywhere."""
+        """Record a mistake and continue, to find more. Names that the statement assigns become ``NOTHING``."""
         mistakes.append(mistake)
         self.frame.names |= dict.fromkeys(core.assigned(statement), NOTHING)
         if isinstance(statement, core.Return):
@@ -155,25 +154,26 @@ class Executor:
             self.loops.pop()
 
     def _unknown(self) -> Expr:
-        """A condition of which nothing is known."""
         return self.terms.cell(-next(BOXES) - 3, 0, 1, Kind.BOOL)
 
     def _asks_parameter(self, node: core.Expression) -> bool:
-        return any(isinstance(one, core.Attribute) and one.name in self.run.model.parameters for one in core.walk(node))
+        return any(
+            isinstance(child, core.Attribute) and child.name in self.run.model.parameters for child in core.walk(node)
+        )
 
     def _decide(self, node: core.If, rest: Block) -> bool:
-        """Execute an ``if``. Where one side of it leaves, the rest of the block belongs to the other: then True."""
+        """Execute an ``if``. When one side jumps away, execute ``rest`` inside the other side and return True."""
         condition = self.run.condition(node.condition, self.frame)
         if condition.is_const and self.run.mistakes is not None and self._asks_parameter(node.condition):
-            condition = self._unknown()  # other parameters may switch the other side on
+            condition = self._unknown()  # other parameter values may take the other side
         if condition.is_const:
             self.block(node.then if condition.data else node.otherwise)
             return False
         absorbed = []
 
-        def side(body: Block, other: Block) -> None:
+        def side(body: Block, opposite: Block) -> None:
             self.block(body)
-            if self.context.path is not self.terms.false and _leaves(other):
+            if self.context.path is not self.terms.false and _leaves(opposite):
                 absorbed.append(True)
                 self.block(rest)
 
@@ -181,7 +181,6 @@ class Executor:
         return bool(absorbed)
 
     def _either(self, condition: Expr, then: Callable[[], None], otherwise: Callable[[], None]) -> None:
-        """Execute both sides of a decision, and merge the local names."""
         frame, before = self.frame, self.frame.names
         live: list[Names] = []
 
@@ -203,11 +202,15 @@ class Executor:
         assignments.update(self.run, node, self.frame)
 
     def _delete(self, node: core.Delete) -> None:
-        run, frame, target = self.run, self.frame, node.target
-        base = run.evaluate(target.base, frame)
+        evaluator, frame, target = self.run, self.frame, node.target
+        base = evaluator.evaluate(target.base, frame)
         is_slice = isinstance(target, core.Slice)
-        where = subscripts.bounds_of(run, target, frame) if is_slice else subscripts.key_of(run, base, target, frame)  # type: ignore[arg-type]
-        run.each_object(base, lambda one: subscripts.delete(run, one, where, target), node)
+        subscript = (
+            subscripts.bounds_of(evaluator, target, frame)  # type: ignore[arg-type]
+            if is_slice
+            else subscripts.key_of(evaluator, base, target, frame)  # type: ignore[arg-type]
+        )
+        evaluator.each_object(base, lambda case: subscripts.delete(evaluator, case, subscript, target), node)
 
     def _return(self, node: core.Return) -> None:
         value = self.run.keep(node.value, self.frame)
@@ -215,7 +218,6 @@ class Executor:
         self._end()
 
     def _end(self) -> None:
-        """The function goes no further on this path."""
         self.ended += 1
         self.context.path = self.terms.false
 
@@ -233,31 +235,31 @@ class Executor:
     def _continue(self, node: core.Continue) -> None:
         self._leave(self.loops[-1].continued)
 
-    def _leave(self, ways: Ways) -> None:
-        """Leave the block; what follows it goes on from here, too."""
-        ways.append((self.context.path, self.frame.names))
+    def _leave(self, jumps: Ways) -> None:
+        """End the current path, to be resumed by ``_rejoin``."""
+        jumps.append((self.context.path, self.frame.names))
         self.context.path = self.terms.false
 
-    def _rejoin(self, ways: Ways, whole: Expr | None) -> None:
-        """Go on with the paths that have left the block, too. ``whole``: the path that all make, if it is known."""
+    def _rejoin(self, jumps: Ways, union: Expr | None) -> None:
+        """Merge ``jumps`` into the current path. ``union`` is the combined path condition, if it is known."""
         context, terms, frame = self.context, self.terms, self.frame
-        for path, names in ways:
+        for path, names in jumps:
             frame.names = names if context.path is terms.false else merged(self.run, path, names, frame.names)
             context.path = terms.or_(context.path, path)
-        if ways and whole is not None:
-            context.path = whole
+        if jumps and union is not None:
+            context.path = union
 
-    def _loop(self, turns: Callable[[], None], otherwise: Block) -> None:
+    def _loop(self, unroll: Callable[[], None], otherwise: Block) -> None:
         start, ended, loop = self.context.path, self.ended, Loop()
         self.loops.append(loop)
         try:
-            turns()
+            unroll()
         finally:
             self.loops.pop()
-        left = len(self.loops[-1].broken) + len(self.loops[-1].continued) if self.loops else 0
+        outer_jumps = len(self.loops[-1].broken) + len(self.loops[-1].continued) if self.loops else 0
         self.block(otherwise)
-        has_left = self.loops and left != len(self.loops[-1].broken) + len(self.loops[-1].continued)
-        self._rejoin(loop.broken, start if self.ended == ended and not has_left else None)
+        has_jumped = self.loops and outer_jumps != len(self.loops[-1].broken) + len(self.loops[-1].continued)
+        self._rejoin(loop.broken, start if self.ended == ended and not has_jumped else None)
 
     def _turn(self, body: Block) -> None:
         loop = self.loops[-1]
@@ -267,42 +269,47 @@ class Executor:
         loop.continued.clear()
 
     def _for(self, node: core.For) -> None:
-        run, frame, context, terms = self.run, self.frame, self.context, self.terms
-        collection = run.evaluate(node.over, frame)
+        evaluator, frame, context, terms = self.run, self.frame, self.context, self.terms
+        collection = evaluator.evaluate(node.over, frame)
         is_lazy = isinstance(collection, Stream) or is_iterator(collection)
-        watch = (
+        order_check = (
             None
-            if is_ordered(run, run.rvalue(collection, node) if isinstance(collection, Cases) else collection, node)
-            else Turns(run, node, frame)
+            if is_ordered(
+                evaluator, evaluator.rvalue(collection, node) if isinstance(collection, Cases) else collection, node
+            )
+            else Turns(evaluator, node, frame)
         )
 
         def body(item: Any) -> None:
-            with nullcontext() if watch is None else watch.turn():
-                run.assign(node.target, item, node, frame)
+            with nullcontext() if order_check is None else order_check.turn():
+                evaluator.assign(node.target, item, node, frame)
                 self._turn(node.body)
 
-        def turn(item: Any, present: Expr) -> None:
+        def iterate(item: Any, present: Expr) -> None:
             keep_going()
             before = frame.names
             self._either(present, lambda: body(item), lambda: None)
             if is_lazy and context.path is not terms.false and not present.is_const:
-                frame.names = merged(run, present, frame.names, before)  # a generator is on the path already
+                # a generator has already put this in the path condition
+                frame.names = merged(evaluator, present, frame.names, before)
 
-        def turns() -> None:
-            in_order = visit(run, collection, node.over, turn, lambda: terms.bool(context.path is not terms.false))
-            if watch is None:
-                demand_order(run, in_order, node.over)
+        def unroll() -> None:
+            in_order = visit(
+                evaluator, collection, node.over, iterate, lambda: terms.bool(context.path is not terms.false)
+            )
+            if order_check is None:
+                demand_order(evaluator, in_order, node.over)
             else:
-                watch.finish()
+                order_check.finish()
 
-        self._loop(turns, node.otherwise)
+        self._loop(unroll, node.otherwise)
 
     def _while(self, node: core.While) -> None:
-        """Each turn is executed inside of the one before, so that the bounds of numbers show when the loop must end."""
+        """Nest each iteration inside the previous one, so that interval bounds show when the loop must end."""
         context, frame, false = self.context, self.frame, self.terms.false
         loops = self.run.nested_loops
 
-        def turns() -> None:
+        def unroll() -> None:
             entered: list[tuple[Fork, Names]] = []
             survivors = Survivors()
             for done in range(MOST_WHILE_TURNS + 1):
@@ -319,18 +326,18 @@ class Executor:
                 if done == MOST_WHILE_TURNS:
                     context.check(false, TOO_MANY_TURNS, node.position)
                 else:
-                    loops.enter(done + 1)  # how many turns there will be is not known
+                    loops.enter(done + 1)  # the total number of iterations is unknown
                     try:
                         loops.turn(node)
                         self._turn(node.body)
                     finally:
                         loops.leave()
             for fork, names in reversed(entered):
-                goes_on = context.path is not false
+                is_reachable = context.path is not false
                 context.join(fork, lambda: None)
-                frame.names = merged(self.run, fork.condition, frame.names, names) if goes_on else names
+                frame.names = merged(self.run, fork.condition, frame.names, names) if is_reachable else names
 
-        self._loop(turns, node.otherwise)
+        self._loop(unroll, node.otherwise)
 
 
 _STATEMENTS: dict[type[core.Statement], Callable[[Executor, Any], None]] = {
@@ -349,7 +356,7 @@ _STATEMENTS: dict[type[core.Statement], Callable[[Executor, Any], None]] = {
 
 
 def _leaves(body: Block) -> bool:
-    """Whether a block surely ends with a return or the like (so that what follows it belongs to the other side)."""
+    """Return whether every path through a block ends in ``return``, ``break`` or ``continue``."""
     last = body[-1] if body else None
     if isinstance(last, core.Return | core.Break | core.Continue):
         return True

@@ -1,7 +1,7 @@
-"""Where a symbolic execution went: each statement and condition, with the states in which it gets there.
+"""The log of a symbolic execution: each statement and condition reached, with its path condition.
 
-The audit (``audit/``) derives branch coverage from these logs. Logging builds no expressions, so it changes neither the
-compiled system nor, noticeably, the time to compile it.
+The audit (``audit/``) derives branch coverage from these logs. Logging builds no expressions, so it does not change the
+compiled system and costs little time.
 """
 
 from __future__ import annotations
@@ -39,7 +39,7 @@ ExecutionLog = Sequence[Reached | ReachedCall]
 
 
 class RuleExecution(NamedTuple):
-    """The symbolic execution of one instance of a rule. It is kept even if its ``guard`` is false in every state."""
+    """The symbolic execution of one rule instance. It is kept even if its ``guard`` is false in every state."""
 
     rule: int
     arguments: tuple[Argument, ...]

@@ -1,8 +1,8 @@
-"""Typed expressions over the cells of a state: pure, total, shared.
+"""Pure, total, hash-consed expressions over the cells of a state.
 
-Every expression is a *truth value*, a *whole number* with known bounds, or a *queue* of packed elements. ``Terms``
-builds them: it simplifies, and returns the same object for the same expression, so that identity is
-equality and back ends can translate each once.
+An expression has one of three sorts: Boolean, integer with known interval bounds, or queue of packed elements.
+``Terms`` builds expressions with constant folding and local simplification. Structurally equal expressions are the same
+object, so a back end translates each only once.
 """
 
 from __future__ import annotations
@@ -17,7 +17,7 @@ from conclave.language.tables import BITS, NOT_ASKED, Column
 
 
 class Kind(QuickEnum):
-    """What an expression stands for."""
+    """The sort of an expression."""
 
     BOOL = "bool"
     INT = "int"
@@ -25,23 +25,23 @@ class Kind(QuickEnum):
 
 
 class Op(QuickEnum):
-    """The operators. ``data`` is what an expression holds beside its arguments."""
+    """The operators. The comments describe the arguments, and the immediate operand ``Expr.data``."""
 
-    CONST = "const"  # data: the number (0 or 1 for a truth value)
-    CELL = "cell"  # data: number of the cell; the value of a scalar cell before the step
+    CONST = "const"  # data: the integer (0 or 1 for a Boolean)
+    CELL = "cell"  # data: cell number; the value of a scalar cell before the step
     NOT = "not"
     AND = "and"  # two or more arguments
     OR = "or"
-    EQ = "eq"  # of two numbers, or of two truth values
+    EQ = "eq"  # of two integers or two Booleans
     LT = "lt"
     LE = "le"
     ADD = "add"
     SUB = "sub"
     MUL = "mul"
-    FLOORDIV = "floordiv"  # rounds towards minus infinity; any value where the divisor is 0
-    MOD = "mod"  # has the sign of the divisor; any value where the divisor is 0
-    ITE = "ite"  # condition, then, else: of any kind
-    PICK = "pick"  # index from 0, items...: the item at the index; any item where the index is out of bounds
+    FLOORDIV = "floordiv"  # rounds toward minus infinity; unspecified for divisor 0
+    MOD = "mod"  # has the sign of the divisor; unspecified for divisor 0
+    ITE = "ite"  # condition, then, else; of any sort
+    PICK = "pick"  # index, items...; any of the items if the index is out of range
     NARROW = "narrow"  # the argument, which is known to lie within narrower bounds
     BITAND = "bitand"  # of masks, which are not negative
     BITOR = "bitor"
@@ -49,26 +49,25 @@ class Op(QuickEnum):
     BIT = "bit"  # 1 << argument
     POPCOUNT = "popcount"
     EXTRACT = "extract"  # data: (shift, width); that many bits of the argument
-    CONCAT = "concat"  # data: widths; arguments side by side, the first in the lowest bits
+    CONCAT = "concat"  # data: widths; the first argument goes in the lowest bits
     FIFO_EMPTY = "fifo_empty"  # data of every queue: (bits, capacity)
-    FIFO_CELL = "fifo_cell"  # data: (number of the cell, bits, capacity)
-    PUSH = "push"  # queue, packed element: put at the tail; anything where the queue is full
+    FIFO_CELL = "fifo_cell"  # data: (cell number, bits, capacity)
+    PUSH = "push"  # queue, packed element: append; unspecified for a full queue
     PREPEND = "prepend"  # queue, packed element: put at the head
-    POP = "pop"  # queue: without its head; the empty queue stays empty
+    POP = "pop"  # queue: drop the head; an empty queue stays empty
     LENGTH = "length"
-    ITEM = "item"  # queue, index from 0: the packed element; any where there is none
+    ITEM = "item"  # queue, index: the packed element; unspecified if out of range
     ENTRY = "entry"  # data: a column of a live table (language/tables.py); its word for the argument, 0 for -1
 
 
 class Expr:
-    """One expression; made by ``Terms`` only. ``low`` and ``high`` bound its value (0 and 1 for truth values)."""
+    """An expression. Only ``Terms`` creates them. ``low`` and ``high`` bound the value (0 and 1 for Booleans)."""
 
     __slots__ = ("args", "data", "high", "is_const", "kind", "low", "number", "op", "opposite")
 
     is_const: bool
-    """Whether the value is known: a literal."""
     opposite: Expr | None
-    """The negation of a truth value, if somebody has asked for it; not part of the expression."""
+    """The negation of a Boolean expression, cached once it has been built."""
 
     def __init__(self, op: Op, kind: Kind, args: tuple[Expr, ...], data: Any, low: int, high: int, number: int) -> None:
         self.op = op
@@ -86,7 +85,7 @@ class Expr:
 
 
 def show(expr: Expr, name_of: Callable[[int], str] = lambda cell: f"#{cell}") -> str:
-    """The expression as text; ``name_of`` names the cells."""
+    """Format an expression. ``name_of`` gives the name of a cell."""
     if expr.op is Op.CONST:
         return str(bool(expr.data)) if expr.kind is Kind.BOOL else str(expr.data)
     cell = cell_of(expr)
@@ -102,11 +101,11 @@ _LARGEST = 2**62
 
 
 class TooLarge(Exception):
-    """A number might leave the range that back ends compute with (62 bits and a sign)."""
+    """An integer may exceed the range of the back ends: 62 bits and a sign."""
 
 
 class Terms:
-    """Makes expressions. Two expressions from the same ``Terms`` are equal exactly if they are the same object."""
+    """Expression factory. Two expressions from the same factory are equal if and only if they are the same object."""
 
     def __init__(self) -> None:
         self._known: dict[tuple[Any, ...], Expr] = {}
@@ -119,77 +118,70 @@ class Terms:
         self, op: Op, kind: Kind, args: tuple[Expr, ...], data: Any, low: builtins.int, high: builtins.int
     ) -> Expr:
         key = (op, kind, data, low, high, args)
-        found = self._known.get(key)
-        if found is None:
+        expr = self._known.get(key)
+        if expr is None:
             if kind is Kind.INT and not (low > -_LARGEST and high < _LARGEST):
                 raise TooLarge
-            found = Expr(op, kind, args, data, low, high, len(self._known))
-            self._known[key] = found
-        return found
+            expr = Expr(op, kind, args, data, low, high, len(self._known))
+            self._known[key] = expr
+        return expr
 
     # Literals and cells.
 
     def int(self, value: builtins.int) -> Expr:
-        """A number."""
-        found = self._numbers.get(value)
-        if found is None:
-            found = self._numbers[value] = self._make(Op.CONST, Kind.INT, (), value, value, value)
-        return found
+        expr = self._numbers.get(value)
+        if expr is None:
+            expr = self._numbers[value] = self._make(Op.CONST, Kind.INT, (), value, value, value)
+        return expr
 
     def bool(self, value: builtins.bool) -> Expr:
-        """A truth value."""
         return self.true if value else self.false
 
     def cell(self, number: builtins.int, low: builtins.int, high: builtins.int, kind: Kind) -> Expr:
-        """The value of a scalar cell before the step."""
+        """Return the value of a scalar cell before the step."""
         return self._make(Op.CELL, kind, (), number, low, high)
 
     def fifo_cell(self, number: builtins.int, bits: builtins.int, capacity: builtins.int) -> Expr:
-        """The queue in a cell before the step."""
         return self._make(Op.FIFO_CELL, Kind.FIFO, (), (number, bits, capacity), 0, 0)
 
     def fifo_empty(self, bits: builtins.int, capacity: builtins.int) -> Expr:
-        """The empty queue."""
         return self._make(Op.FIFO_EMPTY, Kind.FIFO, (), (bits, capacity), 0, 0)
 
-    # Truth values.
+    # Booleans.
 
     def not_(self, a: Expr) -> Expr:
-        """The negation."""
         if a.opposite is not None:
             return a.opposite
         if a.is_const:
             return self.bool(not a.data)
         if a.op is Op.LT:
-            found = self.le(a.args[1], a.args[0])
+            expr = self.le(a.args[1], a.args[0])
         elif a.op is Op.LE:
-            found = self.lt(a.args[1], a.args[0])
+            expr = self.lt(a.args[1], a.args[0])
         else:
-            found = self._make(Op.NOT, Kind.BOOL, (a,), None, 0, 1)
-        a.opposite, found.opposite = found, a
-        return found
+            expr = self._make(Op.NOT, Kind.BOOL, (a,), None, 0, 1)
+        a.opposite, expr.opposite = expr, a
+        return expr
 
     def and_(self, *parts: Expr) -> Expr:
-        """The conjunction, true for no parts."""
-        if len(parts) == 2 and (parts[0] is self.true or parts[1] is self.true):  # as many are
+        if len(parts) == 2 and (parts[0] is self.true or parts[1] is self.true):  # fast path
             return parts[parts[0] is self.true]
         return self._known_junction(Op.AND, parts, self.true, self.false)
 
     def or_(self, *parts: Expr) -> Expr:
-        """The disjunction, false for no parts."""
         return self._known_junction(Op.OR, parts, self.false, self.true)
 
     def _known_junction(self, op: Op, parts: tuple[Expr, ...], neutral: Expr, absorbing: Expr) -> Expr:
         key = (op, parts)
-        found = self._junctions.get(key)
-        if found is None:
-            is_plain = len(parts) == 2 and parts[0].op not in _JUNCTIONS and parts[1].op not in _JUNCTIONS
-            if is_plain and parts[0] is not parts[1] and parts[0].opposite is not parts[1]:
-                found = self._make(op, Kind.BOOL, parts, None, 0, 1)  # as most are
+        expr = self._junctions.get(key)
+        if expr is None:
+            is_flat = len(parts) == 2 and parts[0].op not in _JUNCTIONS and parts[1].op not in _JUNCTIONS
+            if is_flat and parts[0] is not parts[1] and parts[0].opposite is not parts[1]:
+                expr = self._make(op, Kind.BOOL, parts, None, 0, 1)  # fast path
             else:
-                found = self._junction(op, parts, neutral, absorbing)
-            self._junctions[key] = found
-        return found
+                expr = self._junction(op, parts, neutral, absorbing)
+            self._junctions[key] = expr
+        return expr
 
     def _junction(self, op: Op, parts: Iterable[Expr], neutral: Expr, absorbing: Expr) -> Expr:
         flat: dict[Expr, None] = {}
@@ -203,9 +195,9 @@ class Terms:
             if piece.opposite in flat:
                 return absorbing
         # Absorption: x and (x or y) is x; x and (not x or y) is x and y.
-        other = Op.OR if op is Op.AND else Op.AND
+        dual = Op.OR if op is Op.AND else Op.AND
         for piece in list(flat):
-            if piece.op is other:
+            if piece.op is dual:
                 if any(arg in flat for arg in piece.args):
                     del flat[piece]
                     continue
@@ -213,7 +205,7 @@ class Terms:
                 if len(kept) < len(piece.args):
                     del flat[piece]
                     return self._junction(
-                        op, [*flat, self._junction(other, kept, absorbing, neutral)], neutral, absorbing
+                        op, [*flat, self._junction(dual, kept, absorbing, neutral)], neutral, absorbing
                     )
         if not flat:
             return neutral
@@ -222,7 +214,6 @@ class Terms:
         return self._make(op, Kind.BOOL, tuple(flat), None, 0, 1)
 
     def eq(self, a: Expr, b: Expr) -> Expr:
-        """Whether two numbers, or two truth values, are equal."""
         if a is b:
             return self.true
         if a.is_const and b.is_const:
@@ -245,7 +236,6 @@ class Terms:
         return self._make(Op.EQ, Kind.BOOL, (a, b), None, 0, 1)
 
     def lt(self, a: Expr, b: Expr) -> Expr:
-        """Whether ``a`` is less than ``b``."""
         if a.high < b.low:
             return self.true
         if a.low >= b.high or a is b:
@@ -253,7 +243,6 @@ class Terms:
         return self._order(Op.LT, a, b)
 
     def le(self, a: Expr, b: Expr) -> Expr:
-        """Whether ``a`` is at most ``b``."""
         if a.high <= b.low or a is b:
             return self.true
         if a.low > b.high:
@@ -261,18 +250,17 @@ class Terms:
         return self._order(Op.LE, a, b)
 
     def _order(self, op: Op, a: Expr, b: Expr) -> Expr:
-        """A comparison, which knows its opposite if there is one."""
-        found = self._make(op, Kind.BOOL, (a, b), None, 0, 1)
-        if found.opposite is None:
-            other = self._known.get((Op.LE if op is Op.LT else Op.LT, Kind.BOOL, None, 0, 1, (b, a)))
-            if other is not None:
-                found.opposite, other.opposite = other, found
-        return found
+        """Build a comparison, and link it to its negation if that exists."""
+        expr = self._make(op, Kind.BOOL, (a, b), None, 0, 1)
+        if expr.opposite is None:
+            negation = self._known.get((Op.LE if op is Op.LT else Op.LT, Kind.BOOL, None, 0, 1, (b, a)))
+            if negation is not None:
+                expr.opposite, negation.opposite = negation, expr
+        return expr
 
-    # Numbers.
+    # Integers.
 
     def add(self, a: Expr, b: Expr) -> Expr:
-        """The sum."""
         if a.is_const:
             a, b = b, a
         if a.is_const:
@@ -285,7 +273,6 @@ class Terms:
         return self._make(Op.ADD, Kind.INT, (a, b), None, a.low + b.low, a.high + b.high)
 
     def sub(self, a: Expr, b: Expr) -> Expr:
-        """The difference."""
         if b.is_const:
             return self.add(a, self.int(-b.data))
         if a is b:
@@ -293,7 +280,6 @@ class Terms:
         return self._make(Op.SUB, Kind.INT, (a, b), None, a.low - b.high, a.high - b.low)
 
     def mul(self, a: Expr, b: Expr) -> Expr:
-        """The product."""
         if a.is_const:
             a, b = b, a
         if b.is_const:
@@ -307,7 +293,6 @@ class Terms:
         return self._make(Op.MUL, Kind.INT, (a, b), None, min(corners), max(corners))
 
     def floordiv(self, a: Expr, b: Expr) -> Expr:
-        """The quotient, rounded down."""
         if a.is_const and b.is_const and b.data:
             return self.int(a.data // b.data)
         if b.is_const and b.data == 1:
@@ -317,7 +302,7 @@ class Terms:
         return self._make(Op.FLOORDIV, Kind.INT, (a, b), None, min(corners), max(corners))
 
     def mod(self, a: Expr, b: Expr) -> Expr:
-        """The remainder, with the sign of the divisor."""
+        """Return the remainder, which has the sign of the divisor."""
         if a.is_const and b.is_const and b.data:
             return self.int(a.data % b.data)
         if b.is_const and b.data > 0 and a.low // b.data == a.high // b.data:
@@ -327,7 +312,6 @@ class Terms:
         return self._make(Op.MOD, Kind.INT, (a, b), None, low, high)
 
     def ite(self, condition: Expr, a: Expr, b: Expr) -> Expr:
-        """``a`` where the condition holds, otherwise ``b``; both of the same kind."""
         if condition.is_const:
             return a if condition.data else b
         if a is b:
@@ -351,17 +335,16 @@ class Terms:
         return self._make(Op.ITE, a.kind, (condition, a, b), None, low, high)
 
     def pick(self, index: Expr, items: Sequence[Expr]) -> Expr:
-        """The item at ``index``."""
         if index.is_const:
-            known: Expr = items[index.data]
-            return known
+            selected: Expr = items[index.data]
+            return selected
         if all(item is items[0] for item in items):
             return items[0]
         if items[0].kind is Kind.FIFO or len(items) == 2:
-            found = items[-1]
+            expr = items[-1]
             for k in range(len(items) - 2, -1, -1):
-                found = self.ite(self.eq(index, self.int(k)), items[k], found)
-            return found
+                expr = self.ite(self.eq(index, self.int(k)), items[k], expr)
+            return expr
         if items[0].kind is Kind.INT and all(
             item.is_const and item.data == items[0].data + k for k, item in enumerate(items)
         ):
@@ -370,20 +353,20 @@ class Terms:
         return self._make(Op.PICK, items[0].kind, (index, *items), None, low, high)
 
     def narrow(self, a: Expr, low: builtins.int, high: builtins.int) -> Expr:
-        """``a``, which a check has shown to lie from ``low`` to ``high``."""
+        """Return ``a`` with tighter bounds. The caller must have checked that it lies within them."""
         if a.low >= low and a.high <= high:
             return a
-        if a.high < low or a.low > high:  # the check always fails: any value within the bounds will do
+        if a.high < low or a.low > high:  # the check always fails, so any value in range will do
             return self.int(low)
         low, high = max(low, a.low), min(high, a.high)
         return self._make(Op.NARROW, Kind.INT, (a,), None, low, high)
 
     def number(self, a: Expr) -> Expr:
-        """A truth value as 0 or 1."""
+        """Convert a Boolean to 0 or 1."""
         return self.ite(a, self.int(1), self.int(0)) if a.kind is Kind.BOOL else a
 
     def truth(self, a: Expr) -> Expr:
-        """A number from 0 to 1 as a truth value."""
+        """Convert 0 or 1 to a Boolean."""
         return a if a.kind is Kind.BOOL else self.not_(self.eq(a, self.int(0)))
 
     # Masks and packed values.
@@ -395,31 +378,26 @@ class Terms:
         return self._make(op, Kind.INT, (a, b), None, 0, min(a.high, b.high) if op is Op.BITAND else high)
 
     def bitand(self, a: Expr, b: Expr) -> Expr:
-        """The intersection of two masks."""
         return self._bits(Op.BITAND, a, b, lambda x, y: x & y)
 
     def bitor(self, a: Expr, b: Expr) -> Expr:
-        """The union of two masks."""
         return self._bits(Op.BITOR, a, b, lambda x, y: x | y)
 
     def bitxor(self, a: Expr, b: Expr) -> Expr:
-        """What is in one of two masks only."""
         return self._bits(Op.BITXOR, a, b, lambda x, y: x ^ y)
 
     def bit(self, place: Expr) -> Expr:
-        """The mask with the bit at ``place`` alone."""
         if place.is_const:
             return self.int(1 << place.data)
         return self._make(Op.BIT, Kind.INT, (place,), None, 1 << max(place.low, 0), 1 << min(place.high, 61))
 
     def popcount(self, a: Expr) -> Expr:
-        """How many bits of a mask are set."""
         if a.is_const:
             return self.int(a.data.bit_count())
         return self._make(Op.POPCOUNT, Kind.INT, (a,), None, 0, a.high.bit_length())
 
     def extract(self, a: Expr, shift: builtins.int, width: builtins.int) -> Expr:
-        """``width`` bits of ``a`` from bit ``shift`` up, as a number."""
+        """Return the ``width`` bits of ``a`` that start at bit ``shift``."""
         if a.is_const:
             return self.int(a.data >> shift & ((1 << width) - 1))
         if width == 0:
@@ -427,31 +405,31 @@ class Terms:
         if shift == 0 and a.high < 1 << width and a.low >= 0:
             return a
         if a.op is Op.CONCAT:
-            at = 0
+            offset = 0
             for arg, size in zip(a.args, a.data, strict=True):
-                if at <= shift and shift + width <= at + size:
-                    return self.extract(arg, shift - at, width)
-                at += size
+                if offset <= shift and shift + width <= offset + size:
+                    return self.extract(arg, shift - offset, width)
+                offset += size
         return self._make(Op.EXTRACT, Kind.INT, (a,), (shift, width), 0, (1 << width) - 1)
 
     def concat(self, parts: Sequence[tuple[Expr, builtins.int]]) -> Expr:
-        """Numbers that fit in the given widths side by side, the first in the lowest bits."""
+        """Concatenate (value, width) pairs, the first in the lowest bits. Each value must fit its width."""
         parts = [(part, width) for part, width in parts if width]
         if not parts:
             return self.int(0)
         if len(parts) == 1:
             return parts[0][0]
         if all(part.is_const for part, _ in parts):
-            value = at = 0
+            value = offset = 0
             for part, width in parts:
-                value |= part.data << at
-                at += width
+                value |= part.data << offset
+                offset += width
             return self.int(value)
         widths = tuple(width for _, width in parts)
         return self._make(Op.CONCAT, Kind.INT, tuple(part for part, _ in parts), widths, 0, (1 << sum(widths)) - 1)
 
     def entry(self, column: Column, key: Expr) -> Expr:
-        """The word that a column of a live table has for a key."""
+        """Return the word stored for ``key`` in a column of a live table."""
         if key.is_const and (column.table.is_total or key.data == NOT_ASKED):
             return self.int(column.word(key.data))
         return self._make(Op.ENTRY, Kind.INT, (key,), column, 0, (1 << BITS) - 1)
@@ -460,7 +438,7 @@ class Terms:
 
     @staticmethod
     def shape(queue: Expr) -> tuple[builtins.int, builtins.int]:
-        """Bits of an element and capacity of a queue."""
+        """Return the bits per element and the capacity of a queue."""
         data = queue.data
         while data is None:
             queue = queue.args[-1] if queue.op is Op.ITE else queue.args[0]
@@ -468,33 +446,29 @@ class Terms:
         return (data[-2], data[-1])
 
     def push(self, queue: Expr, element: Expr) -> Expr:
-        """The queue with ``element`` at its tail."""
         return self._make(Op.PUSH, Kind.FIFO, (queue, element), self.shape(queue), 0, 0)
 
     def prepend(self, queue: Expr, element: Expr) -> Expr:
-        """The queue with ``element`` at its head."""
         return self._make(Op.PREPEND, Kind.FIFO, (queue, element), self.shape(queue), 0, 0)
 
     def pop(self, queue: Expr) -> Expr:
-        """The queue without its head."""
         if queue.op is Op.FIFO_EMPTY:
             return queue
         return self._make(Op.POP, Kind.FIFO, (queue,), self.shape(queue), 0, 0)
 
     def without(self, queue: Expr, index: Expr) -> Expr:
-        """The queue without the element at ``index``; anything where there is none."""
+        """Return the queue without its element at ``index``. The result is unspecified if there is none."""
         _, capacity = self.shape(queue)
-        rests = [queue]
+        suffixes = [queue]
         for _ in range(min(capacity, index.high + 1)):
-            rests.append(self.pop(rests[-1]))
-        found = rests[-1]
-        for k in range(len(rests) - 2, -1, -1):
-            here = self.eq(index, self.int(k))
-            found = self.ite(here, rests[k + 1], self.prepend(found, self.item(queue, self.int(k))))
-        return found
+            suffixes.append(self.pop(suffixes[-1]))
+        expr = suffixes[-1]
+        for k in range(len(suffixes) - 2, -1, -1):
+            is_removed = self.eq(index, self.int(k))
+            expr = self.ite(is_removed, suffixes[k + 1], self.prepend(expr, self.item(queue, self.int(k))))
+        return expr
 
     def length(self, queue: Expr) -> Expr:
-        """How many elements a queue holds."""
         if queue.op is Op.FIFO_EMPTY:
             return self.int(0)
         if queue.op is Op.ITE:
@@ -502,15 +476,14 @@ class Terms:
         return self._make(Op.LENGTH, Kind.INT, (queue,), None, 0, self.longest(queue))
 
     def longest(self, queue: Expr) -> builtins.int:
-        """The upper bound of a queue's length. A subclass may put it above the number of slots."""
+        """Return an upper bound on a queue's length. A subclass may return more than the capacity."""
         return self.shape(queue)[1]
 
     def quantifying(self) -> AbstractContextManager[None]:
-        """Mark a block that reads slots only to ask whether any or all elements have a property."""
+        """Mark a block that reads slots only to test whether any or all elements satisfy a predicate."""
         return nullcontext()
 
     def item(self, queue: Expr, index: Expr) -> Expr:
-        """The packed element at ``index``."""
         bits, _ = self.shape(queue)
         if queue.op is Op.FIFO_EMPTY or bits == 0:
             return self.int(0)
@@ -520,8 +493,8 @@ class Terms:
 _JUNCTIONS = frozenset({Op.CONST, Op.AND, Op.OR})
 
 
-def descend(roots: Iterable[Expr], known: Container[Expr] = ()) -> Iterable[Expr]:
-    """All expressions below ``roots``, each once, arguments before what uses them; but none below those ``known``."""
+def descend(roots: Iterable[Expr], skip: Container[Expr] = ()) -> Iterable[Expr]:
+    """Yield each subexpression of ``roots`` once, arguments first. Do not enter the expressions in ``skip``."""
     seen: set[Expr] = set()
     for root in roots:
         stack = [(root, False)]
@@ -530,7 +503,7 @@ def descend(roots: Iterable[Expr], known: Container[Expr] = ()) -> Iterable[Expr
             if ready:
                 yield expr
                 continue
-            if expr in seen or expr in known:
+            if expr in seen or expr in skip:
                 continue
             seen.add(expr)
             stack.append((expr, True))
@@ -538,24 +511,23 @@ def descend(roots: Iterable[Expr], known: Container[Expr] = ()) -> Iterable[Expr
 
 
 def all_below(roots: Iterable[Expr]) -> list[Expr]:
-    """The same in no particular order, in a third of the time."""
-    found = list(dict.fromkeys(roots))
-    seen = set(found)
-    for expr in found:  # which grows meanwhile
+    """Return the subexpressions of ``roots`` in no particular order. This is three times as fast as ``postorder``."""
+    queue = list(dict.fromkeys(roots))
+    seen = set(queue)
+    for expr in queue:  # grows during the loop
         for arg in expr.args:
             if arg not in seen:
                 seen.add(arg)
-                found.append(arg)
-    return found
+                queue.append(arg)
+    return queue
 
 
 def cell_of(expr: Expr) -> int | None:
-    """The cell that an expression reads itself, not only in its arguments."""
+    """Return the cell number if the expression itself is a cell, else None."""
     if expr.op is Op.CELL:
         return int(expr.data)
     return int(expr.data[0]) if expr.op is Op.FIFO_CELL else None
 
 
 def cells_in(roots: Iterable[Expr]) -> frozenset[int]:
-    """The cells that expressions read."""
     return frozenset(cell for expr in all_below(roots) if (cell := cell_of(expr)) is not None)

@@ -1,4 +1,4 @@
-"""What a piece of code reads and changes, to tell whether it may run before or after another piece."""
+"""Read and write sets of code, used to decide whether two pieces of code can be reordered."""
 
 from __future__ import annotations
 
@@ -11,7 +11,6 @@ from conclave.compiler.context import READ, Context, Footprint
 
 @contextmanager
 def recording(context: Context) -> Iterator[Footprint]:
-    """The footprint of what is executed in the block."""
     footprint: Footprint = {}
     context.footprints.append(footprint)
     try:
@@ -22,7 +21,7 @@ def recording(context: Context) -> Iterator[Footprint]:
 
 @contextmanager
 def unrecorded(context: Context) -> Iterator[None]:
-    """The innermost footprint leaves out what is executed in the block."""
+    """Exclude the block from the innermost footprint."""
     footprints = context.footprints
     context.footprints = footprints[:-1]
     try:
@@ -32,7 +31,7 @@ def unrecorded(context: Context) -> Iterator[None]:
 
 
 def interferes(writer: Footprint, reader: Footprint) -> bool:
-    """Whether the first changes a cell or a part of a box that the second uses."""
+    """Return whether ``writer`` changes a cell or a part of a box that ``reader`` accesses."""
     changed = [location for location, uses in writer.items() if uses != {READ}]
     return any(_overlap(a, b) for a in changed for b in reader)
 

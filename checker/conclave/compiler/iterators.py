@@ -1,4 +1,4 @@
-"""``range``, ``enumerate``, ``zip``, ``reversed``, and what models may use of ``itertools``."""
+"""``range``, ``enumerate``, ``zip``, ``reversed``, and the supported part of ``itertools``."""
 
 from __future__ import annotations
 
@@ -43,231 +43,243 @@ from conclave.compiler.symbolic_values import (
 from conclave.frontend.core import Builtin, Node
 
 
-def known_number(run: Evaluator, value: Any, what: str, node: Node) -> int:
-    """A number that must not depend on the state."""
-    number = run.number(value, node)
+def known_number(evaluator: Evaluator, value: Any, role: str, node: Node) -> int:
+    """Return an integer that must not depend on the state. ``role`` names it in the message."""
+    number = evaluator.number(value, node)
     if not number.is_const:
-        raise run.refuse(
-            f"{what} that depends on the state", "use a constant or a parameter, and if for the cases", node
+        raise evaluator.refuse(
+            f"{role} that depends on the state", "use a constant or a parameter, and if for the cases", node
         )
     return int(number.data)
 
 
-def _over(run: Evaluator, collection: Any, node: Node, is_view: bool = False) -> Stream:
-    check_size = size_check(run, collection, node)
+def _over(evaluator: Evaluator, collection: Any, node: Node, is_view: bool = False) -> Stream:
+    check_size = size_check(evaluator, collection, node)
 
-    def produce(note: Visit, going_on: GoingOn, is_all: bool | None) -> bool:
+    def produce(on_item: Visit, wants_more: GoingOn, is_all: bool | None) -> bool:
         check_size()
-        return visit(run, collection, node, note, going_on)
+        return visit(evaluator, collection, node, on_item, wants_more)
 
-    return Stream(produce, is_ordered(run, collection, node), is_view)
+    return Stream(produce, is_ordered(evaluator, collection, node), is_view)
 
 
-def _range(run: Evaluator, node: Builtin, *bounds: Any) -> Any:
-    terms, start, stop = run.terms, run.number(bounds[0], node), run.number(bounds[1], node)
-    step = known_number(run, bounds[2], "a step of a range", node)
+def _range(evaluator: Evaluator, node: Builtin, *bounds: Any) -> Any:
+    terms, start, stop = evaluator.terms, evaluator.number(bounds[0], node), evaluator.number(bounds[1], node)
+    step = known_number(evaluator, bounds[2], "a step of a range", node)
     if step == 0:
-        raise run.refuse("range with a step of 0", "use another step", node)
+        raise evaluator.refuse("range with a step of 0", "use another step", node)
     if start.is_const and stop.is_const:
         return Static(range(start.data, stop.data, step))
     sign = 1 if step > 0 else -1
     numbers = range(start.low, stop.high) if step > 0 else range(start.high, stop.low, -1)
-    demand_few(run, len(numbers), node)
+    demand_few(evaluator, len(numbers), node)
     entries = []
     for k in map(terms.int, numbers):
-        inside = (terms.le(start, k), terms.lt(k, stop)) if step > 0 else (terms.le(k, start), terms.lt(stop, k))
+        in_range = (terms.le(start, k), terms.lt(k, stop)) if step > 0 else (terms.le(k, start), terms.lt(stop, k))
         on_step = (
             terms.true if step == sign else terms.eq(terms.mod(terms.sub(k, start), terms.int(abs(step))), terms.int(0))
         )
-        entries.append((integer(k), terms.and_(*inside, on_step)))
-    return _over(run, LIST.holding(entries), node, is_view=True)
+        entries.append((integer(k), terms.and_(*in_range, on_step)))
+    return _over(evaluator, LIST.holding(entries), node, is_view=True)
 
 
-def _enumerate(run: Evaluator, node: Builtin, collection: Any, start: Any) -> Stream:
-    terms, first, over = run.terms, run.number(start, node), node.arguments[0]
-    demand_no_map(run, collection, over)
-    check_size = size_check(run, collection, node)
+def _enumerate(evaluator: Evaluator, node: Builtin, collection: Any, start: Any) -> Stream:
+    terms, first, over = evaluator.terms, evaluator.number(start, node), node.arguments[0]
+    demand_no_map(evaluator, collection, over)
+    check_size = size_check(evaluator, collection, node)
 
-    def produce(note: Visit, going_on: GoingOn, is_all: bool | None) -> bool:
+    def produce(on_item: Visit, wants_more: GoingOn, is_all: bool | None) -> bool:
         check_size()
         index = [first]
 
-        def numbered(item: Any, there: Expr) -> None:
-            pair, index[0] = Display((integer(index[0]), item)), terms.add(index[0], terms.number(there))
-            note(pair, there)
+        def numbered(item: Any, present: Expr) -> None:
+            pair, index[0] = Display((integer(index[0]), item)), terms.add(index[0], terms.number(present))
+            on_item(pair, present)
 
-        demand_order(run, visit(run, collection, over, numbered, going_on), node)
+        demand_order(evaluator, visit(evaluator, collection, over, numbered, wants_more), node)
         return True
 
     return Stream(produce)
 
 
 @contextmanager
-def _in_advance(run: Evaluator, sources: Sequence[Any], node: Node) -> Iterator[list[Display]]:
-    """The elements of collections that Python reads only while the block runs. Refuses if that matters."""
-    context, streams = run.context, [source for source in sources if isinstance(source, Stream) or is_iterator(source)]
-    since, first_box, outer_names = len(context.history), next(BOXES), run.names_read
+def _in_advance(evaluator: Evaluator, sources: Sequence[Any], node: Node) -> Iterator[list[Display]]:
+    """Yield the elements of iterables that Python would read lazily during the block. Reject it if that matters."""
+    context, streams = (
+        evaluator.context,
+        [source for source in sources if isinstance(source, Stream) or is_iterator(source)],
+    )
+    since, first_box, outer_names = len(context.history), next(BOXES), evaluator.names_read
     remedy = "write a list in place of the generator: [... for ...], or list(...)"
 
     def effects() -> tuple[Any, ...]:
-        names = [{name: value for name, value in frame.names.items() if name[0] != "%"} for frame in run.running]
+        names = [{name: value for name, value in frame.names.items() if name[0] != "%"} for frame in evaluator.running]
         return context.effects, len(context.checks), names
 
-    columns = [None if any(source is one for one in streams) else listed(run, source, node) for source in sources]
-    before, run.names_read = effects(), []
+    columns = [
+        None if any(source is stream for stream in streams) else listed(evaluator, source, node) for source in sources
+    ]
+    before, evaluator.names_read = effects(), []
     with recording(context) as produced:
         try:
-            elements = [column or listed(run, source, node) for source, column in zip(sources, columns, strict=True)]
+            elements = [
+                column or listed(evaluator, source, node) for source, column in zip(sources, columns, strict=True)
+            ]
         finally:
-            names_read, run.names_read = run.names_read, outer_names
+            names_read, evaluator.names_read = evaluator.names_read, outer_names
     if outer_names is not None:
         outer_names += names_read
     changed = (change.of for change in context.history[since:])
     if effects() != before or any(isinstance(box, Box) and box.number < first_box for box in changed):
-        raise run.refuse(f"a generator in {node.text} may go wrong or change the state", remedy, node)
-    if not any(map(is_iterator, streams)):  # the view of a map shows a copy
+        raise evaluator.refuse(f"a generator in {node.text} may go wrong or change the state", remedy, node)
+    if not any(map(is_iterator, streams)):  # a view of a map reads a copy
         produced = {location: uses for location, uses in produced.items() if isinstance(location, tuple)}
     names = [(frame, name, frame.names.get(name)) for frame, name in names_read if not frame.is_generator]
     with ExitStack() as stack:
         consumed = stack.enter_context(recording(context)) if produced else {}
         yield elements
     if interferes(consumed, produced) or any(frame.names.get(name) is not value for frame, name, value in names):
-        raise run.refuse(f"an iterator in {node.text} reads something that changes meanwhile", remedy, node)
-    if any(is_unsettled(run, source, since, node) for source in sources):
-        raise run.refuse(f"a list changes while {node.text} goes through it", f"write list({node.text})", node)
+        raise evaluator.refuse(f"an iterator in {node.text} reads something that changes meanwhile", remedy, node)
+    if any(is_unsettled(evaluator, source, since, node) for source in sources):
+        raise evaluator.refuse(f"a list changes while {node.text} goes through it", f"write list({node.text})", node)
 
 
-def _zip(run: Evaluator, node: Builtin, collections: Display, strict: Any) -> Stream:
+def _zip(evaluator: Evaluator, node: Builtin, collections: Display, strict: Any) -> Stream:
     """One iterator among the arguments is consumed lazily; the other arguments are read in advance."""
-    terms, sources, is_strict = run.terms, all_there(run, collections, node), run.truth(strict, node)
+    terms, sources, is_strict = evaluator.terms, all_there(evaluator, collections, node), evaluator.truth(strict, node)
     for source in sources:
-        demand_no_map(run, source, node)
+        demand_no_map(evaluator, source, node)
     streams = [k for k, source in enumerate(sources) if isinstance(source, Stream) or is_iterator(source)]
     lazy = next((k for k in streams if is_iterator(sources[k])), streams[0] if streams else None)
-    size_checks = [size_check(run, source, node) for source in sources]
+    size_checks = [size_check(evaluator, source, node) for source in sources]
 
-    def produce(note: Visit, going_on: GoingOn, is_all: bool | None) -> bool:
+    def produce(on_item: Visit, wants_more: GoingOn, is_all: bool | None) -> bool:
         for check_size in size_checks:
             check_size()
-        with _in_advance(run, [source for k, source in enumerate(sources) if k != lazy], node) as others:
-            columns = [dense(run, other, node) for other in others]
+        with _in_advance(evaluator, [source for k, source in enumerate(sources) if k != lazy], node) as prefetched:
+            columns = [dense(evaluator, source, node) for source in prefetched]
             lengths = [count_of(terms, column) for column in columns]
             if lazy is None:
-                visit(run, LIST.holding(_rows(run, zip(*columns, strict=False))), node, note, going_on)
+                visit(evaluator, LIST.holding(_rows(evaluator, zip(*columns, strict=False))), node, on_item, wants_more)
             else:
-                lengths.append(follow(lazy, columns, lengths, note, going_on))
-        is_checked = terms.and_(is_strict, terms.true if going_on is None else going_on())
+                lengths.append(follow(lazy, columns, lengths, on_item, wants_more))
+        is_checked = terms.and_(is_strict, terms.true if wants_more is None else wants_more())
         are_equal = terms.and_(*(terms.eq(a, b) for a, b in itertools.pairwise(lengths)))
-        run.check(terms.or_(terms.not_(is_checked), are_equal), "zip of collections of different lengths", node)
+        evaluator.check(terms.or_(terms.not_(is_checked), are_equal), "zip of collections of different lengths", node)
         return True
 
-    def follow(position: int, columns: list[Entries], lengths: list[Expr], note: Visit, going_on: GoingOn) -> Expr:
-        """Make a row for each element of the lazy argument; returns how many it has yielded."""
+    def follow(position: int, columns: list[Entries], lengths: list[Expr], on_item: Visit, wants_more: GoingOn) -> Expr:
+        """Produce a row for each element of the lazy argument. Return the number of elements taken."""
         count = terms.int(0)
 
-        def is_asked() -> Expr:
-            """Python asks the arguments from left to right, until one has no further element."""
+        def is_advanced() -> Expr:
+            """Python advances the arguments from left to right, until one is exhausted."""
             left = terms.or_(is_strict, terms.and_(*(terms.lt(count, length) for length in lengths[:position])))
             had_row = (terms.le(count, length) for length in lengths)
-            return terms.and_(left, *had_row, terms.true if going_on is None else going_on())
+            return terms.and_(left, *had_row, terms.true if wants_more is None else wants_more())
 
         def take(item: Any, is_present: Expr) -> None:
             nonlocal count
             has_row = terms.and_(is_present, *(terms.lt(count, length) for length in lengths))
-            row = [at_rank(run, column, list(map(terms.int, range(len(column)))), count) for column in columns]
+            row = [at_rank(evaluator, column, list(map(terms.int, range(len(column)))), count) for column in columns]
             count = terms.add(count, terms.number(is_present))
             if has_row is not terms.false:
-                note(Display((*row[:position], item, *row[position:])), has_row)
+                on_item(Display((*row[:position], item, *row[position:])), has_row)
 
-        demand_order(run, visit(run, sources[position], node, take, is_asked), node)
+        demand_order(evaluator, visit(evaluator, sources[position], node, take, is_advanced), node)
         return count
 
     return Stream(produce)
 
 
-def all_there(run: Evaluator, arguments: Display, node: Node) -> Sequence[Any]:
-    """Arguments whose number must not depend on the state."""
+def all_there(evaluator: Evaluator, arguments: Display, node: Node) -> Sequence[Any]:
+    """Return the items of an argument list, whose length must not depend on the state."""
     if arguments.there is not None:
-        raise run.refuse(f"in {node.text}, the number of arguments depends on the state", "pass the list itself", node)
-    demand_order(run, arguments.is_ordered, node)
+        raise evaluator.refuse(
+            f"in {node.text}, the number of arguments depends on the state", "pass the list itself", node
+        )
+    demand_order(evaluator, arguments.is_ordered, node)
     return arguments.items
 
 
-def _rows(run: Evaluator, rows: Iterable[Sequence[tuple[Any, Expr]]]) -> Entries:
-    return [(Display(tuple(item for item, _ in row)), run.terms.and_(*(there for _, there in row))) for row in rows]
+def _rows(evaluator: Evaluator, rows: Iterable[Sequence[tuple[Any, Expr]]]) -> Entries:
+    return [
+        (Display(tuple(item for item, _ in row)), evaluator.terms.and_(*(present for _, present in row)))
+        for row in rows
+    ]
 
 
-def _reversed(run: Evaluator, node: Builtin, collection: Any) -> Stream:
-    collection = ordinary(run, collection, [*SEQUENCE, "__reversed__"], node)
-    value = run.whole(run.rvalue(collection, node), node)
+def _reversed(evaluator: Evaluator, node: Builtin, collection: Any) -> Stream:
+    collection = ordinary(evaluator, collection, [*SEQUENCE, "__reversed__"], node)
+    value = evaluator.whole(evaluator.rvalue(collection, node), node)
     if is_set(value) or is_iterator(collection):
-        raise run.refuse(
+        raise evaluator.refuse(
             f"{node.arguments[0].text} cannot be reversed",
             "write sorted(..., reverse=True), or make a list of it",
             node,
         )
 
-    created = len(run.context.history)
+    created = len(evaluator.context.history)
 
-    def produce(note: Visit, going_on: GoingOn, is_all: bool | None) -> bool:
-        is_unsettled(run, collection, created, node)  # refuses a list whose length has changed
-        with _in_advance(run, [collection], node) as (elements,):
-            demand_order(run, elements.is_ordered, node)
-            return visit(run, LIST.holding(elements.entries(run.terms)[::-1]), node, note, going_on)
+    def produce(on_item: Visit, wants_more: GoingOn, is_all: bool | None) -> bool:
+        is_unsettled(evaluator, collection, created, node)  # rejects a list whose length has changed
+        with _in_advance(evaluator, [collection], node) as (elements,):
+            demand_order(evaluator, elements.is_ordered, node)
+            return visit(evaluator, LIST.holding(elements.entries(evaluator.terms)[::-1]), node, on_item, wants_more)
 
     return Stream(produce)
 
 
-def _pairwise(run: Evaluator, node: Builtin, collection: Any) -> Stream:
-    terms = run.terms
-    demand_no_map(run, collection, node)
+def _pairwise(evaluator: Evaluator, node: Builtin, collection: Any) -> Stream:
+    terms = evaluator.terms
+    demand_no_map(evaluator, collection, node)
 
-    def produce(note: Visit, going_on: GoingOn, is_all: bool | None) -> bool:
+    def produce(on_item: Visit, wants_more: GoingOn, is_all: bool | None) -> bool:
         previous, has_previous = NOTHING, terms.false
 
         def take(item: Any, is_present: Expr) -> None:
             nonlocal previous, has_previous
             pair, has_pair = Display((previous, item)), terms.and_(has_previous, is_present)
-            previous, has_previous = run.choose(is_present, item, previous), terms.or_(has_previous, is_present)
+            previous, has_previous = evaluator.choose(is_present, item, previous), terms.or_(has_previous, is_present)
             if has_pair is not terms.false:
-                note(pair, has_pair)
+                on_item(pair, has_pair)
 
-        demand_order(run, visit(run, collection, node, take, going_on), node)
+        demand_order(evaluator, visit(evaluator, collection, node, take, wants_more), node)
         return True
 
     return Stream(produce)
 
 
-def _product(run: Evaluator, node: Builtin, collections: Display, repeat: Any) -> Stream:
-    columns = [listed(run, one, node) for one in all_there(run, collections, node)]
-    columns *= known_number(run, repeat, "a number of repetitions", node)
-    demand_few(run, math.prod(len(one.items) for one in columns), node)
-    rows = _rows(run, itertools.product(*(one.entries(run.terms) for one in columns)))
-    return _over(run, LIST.holding(rows, all(one.is_ordered for one in columns)), node)
+def _product(evaluator: Evaluator, node: Builtin, collections: Display, repeat: Any) -> Stream:
+    columns = [listed(evaluator, column, node) for column in all_there(evaluator, collections, node)]
+    columns *= known_number(evaluator, repeat, "a number of repetitions", node)
+    demand_few(evaluator, math.prod(len(column.items) for column in columns), node)
+    rows = _rows(evaluator, itertools.product(*(column.entries(evaluator.terms) for column in columns)))
+    return _over(evaluator, LIST.holding(rows, all(column.is_ordered for column in columns)), node)
 
 
-def _combinations(run: Evaluator, node: Builtin, collection: Any, length: Any) -> Stream:
-    elements, count = listed(run, collection, node), known_number(run, length, "a length", node)
-    demand_few(run, math.comb(len(elements.items), max(count, 0)), node)
-    run.check(run.terms.bool(count >= 0), "a negative length", node)
-    rows = _rows(run, itertools.combinations(elements.entries(run.terms), max(count, 0)))
-    if not elements.is_ordered and count > 1:  # which also decides the order within each tuple
-        rows = [(replace(row, is_ordered=False), there) for row, there in rows]
-    return _over(run, LIST.holding(rows, elements.is_ordered), node)
+def _combinations(evaluator: Evaluator, node: Builtin, collection: Any, length: Any) -> Stream:
+    elements, count = listed(evaluator, collection, node), known_number(evaluator, length, "a length", node)
+    demand_few(evaluator, math.comb(len(elements.items), max(count, 0)), node)
+    evaluator.check(evaluator.terms.bool(count >= 0), "a negative length", node)
+    rows = _rows(evaluator, itertools.combinations(elements.entries(evaluator.terms), max(count, 0)))
+    if not elements.is_ordered and count > 1:  # the order within each tuple is then unknown, too
+        rows = [(replace(row, is_ordered=False), present) for row, present in rows]
+    return _over(evaluator, LIST.holding(rows, elements.is_ordered), node)
 
 
-def _permutations(run: Evaluator, node: Builtin, collection: Any, length: Any) -> Stream:
-    elements = listed(run, collection, node)
-    length = integer(count_of(run.terms, elements.entries(run.terms))) if is_none(length) else length
-    count = known_number(run, length, "a length", node)
-    demand_few(run, math.perm(len(elements.items), max(count, 0)), node)
-    run.check(run.terms.bool(count >= 0), "a negative length", node)
-    rows = _rows(run, itertools.permutations(elements.entries(run.terms), max(count, 0)))
-    return _over(run, LIST.holding(rows, elements.is_ordered), node)
+def _permutations(evaluator: Evaluator, node: Builtin, collection: Any, length: Any) -> Stream:
+    elements = listed(evaluator, collection, node)
+    length = integer(count_of(evaluator.terms, elements.entries(evaluator.terms))) if is_none(length) else length
+    count = known_number(evaluator, length, "a length", node)
+    demand_few(evaluator, math.perm(len(elements.items), max(count, 0)), node)
+    evaluator.check(evaluator.terms.bool(count >= 0), "a negative length", node)
+    rows = _rows(evaluator, itertools.permutations(elements.entries(evaluator.terms), max(count, 0)))
+    return _over(evaluator, LIST.holding(rows, elements.is_ordered), node)
 
 
-def _iter(run: Evaluator, node: Builtin, collection: Any) -> Stream:
-    return _over(run, collection, node.arguments[0])
+def _iter(evaluator: Evaluator, node: Builtin, collection: Any) -> Stream:
+    return _over(evaluator, collection, node.arguments[0])
 
 
 BUILTINS: dict[str, Callable[..., Any]] = {

@@ -1,4 +1,4 @@
-"""The methods of lists and tuples. A queue has them, too: it is read as a list, and the result is stored."""
+"""The methods of lists and tuples. Queues share them: a queue is read as a list, and the result is stored back."""
 
 from __future__ import annotations
 
@@ -20,157 +20,161 @@ from conclave.frontend.core import Node
 from conclave.language.types import EnumType, IntType
 
 
-def _read(run: Evaluator, receiver: Any, node: Node) -> tuple[Place | Box, Display]:
-    target = run.changeable(receiver, node)
-    return target, listed(run, target, node)
+def _read(evaluator: Evaluator, receiver: Any, node: Node) -> tuple[Place | Box, Display]:
+    target = evaluator.changeable(receiver, node)
+    return target, listed(evaluator, target, node)
 
 
-def _write(run: Evaluator, target: Place | Box, value: Display, node: Node) -> Any:
-    """A queue stays one, also in a box."""
-    held = run.peek(target)
-    is_queue = isinstance(target, Box) and not isinstance(held, Display)
-    run.write(target, run.convert(value, held.type, node) if is_queue else value, node)
+def _write(evaluator: Evaluator, target: Place | Box, value: Display, node: Node) -> Any:
+    """Store a list. A boxed queue remains a queue."""
+    content = evaluator.peek(target)
+    is_queue = isinstance(target, Box) and not isinstance(content, Display)
+    evaluator.write(target, evaluator.convert(value, content.type, node) if is_queue else value, node)
     return NONE
 
 
-def extend(run: Evaluator, receiver: Any, node: Node, more: Any, /) -> Any:
-    """``receiver.extend(more)``. In a loop over a set, that commutes, and leaves a list without order."""
-    terms, added, target = run.terms, listed(run, more, node), run.changeable(receiver, node)
-    is_mixed = isinstance(run.peek(target), Display) and isinstance(target, Box) and run.context.is_shared(target)
-    with run.context.commuting("append" if is_mixed else None):
-        old = listed(run, target, node)
+def extend(evaluator: Evaluator, receiver: Any, node: Node, more: Any, /) -> Any:
+    """Execute ``receiver.extend(more)``. In a loop over a set this commutes, but the list loses its order."""
+    terms, added, target = evaluator.terms, listed(evaluator, more, node), evaluator.changeable(receiver, node)
+    loses_order = (
+        isinstance(evaluator.peek(target), Display) and isinstance(target, Box) and evaluator.context.is_shared(target)
+    )
+    with evaluator.context.commuting("append" if loses_order else None):
+        old = listed(evaluator, target, node)
         entries = old.entries(terms) + added.entries(terms)
-        return _write(run, target, old.holding(entries, added.is_ordered and not is_mixed), node)
+        return _write(evaluator, target, old.holding(entries, added.is_ordered and not loses_order), node)
 
 
-def _append(run: Evaluator, receiver: Any, node: Node, item: Any, /) -> Any:
-    return extend(run, receiver, node, Display((item,)))
+def _append(evaluator: Evaluator, receiver: Any, node: Node, item: Any, /) -> Any:
+    return extend(evaluator, receiver, node, Display((item,)))
 
 
-def _insert(run: Evaluator, receiver: Any, node: Node, index: Any, item: Any, /) -> Any:
-    k = run.number(index, node)
-    return assign_slice(run, receiver, (k, k, 1), Display((item,)), node)
+def _insert(evaluator: Evaluator, receiver: Any, node: Node, index: Any, item: Any, /) -> Any:
+    k = evaluator.number(index, node)
+    return assign_slice(evaluator, receiver, (k, k, 1), Display((item,)), node)
 
 
-def assign_slice(run: Evaluator, receiver: Any, bounds: Bounds, value: Any, node: Node) -> Any:
-    """``receiver[a:b] = value``."""
-    terms, (lower, _, step), new = run.terms, bounds, listed(run, value, node)
+def assign_slice(evaluator: Evaluator, receiver: Any, bounds: Bounds, value: Any, node: Node) -> Any:
+    terms, (lower, _, step), new = evaluator.terms, bounds, listed(evaluator, value, node)
     if step != 1:
-        raise run.refuse("an assignment to a slice with a step", "assign element by element in a loop", node)
-    target, old = _read(run, receiver, node)
-    places, length = ranks(run, old, node), count_of(terms, old.entries(terms))
-    ahead = sequences.in_slice(run, (None, lower or terms.int(0), 1), length, places)
-    inside = sequences.in_slice(run, bounds, length, places)
-    rows = list(zip(old.entries(terms), ahead, inside, strict=True))
-    before = [(item, terms.and_(there, is_ahead)) for (item, there), is_ahead, _ in rows]
+        raise evaluator.refuse("an assignment to a slice with a step", "assign element by element in a loop", node)
+    target, old = _read(evaluator, receiver, node)
+    indices, length = ranks(evaluator, old, node), count_of(terms, old.entries(terms))
+    ahead = sequences.in_slice(evaluator, (None, lower or terms.int(0), 1), length, indices)
+    selected = sequences.in_slice(evaluator, bounds, length, indices)
+    rows = list(zip(old.entries(terms), ahead, selected, strict=True))
+    before = [(item, terms.and_(present, is_ahead)) for (item, present), is_ahead, _ in rows]
     after = [
-        (item, terms.and_(there, terms.not_(is_ahead), terms.not_(is_in))) for (item, there), is_ahead, is_in in rows
+        (item, terms.and_(present, terms.not_(is_ahead), terms.not_(is_in)))
+        for (item, present), is_ahead, is_in in rows
     ]
     joined = LIST.holding(before + new.entries(terms) + after, new.is_ordered)
-    most = len(old.items) + len(new.items)
+    max_length = len(old.items) + len(new.items)
     return _write(
-        run, target, LIST.holding(dense(run, joined, node)[:most]) if len(joined.items) > most else joined, node
+        evaluator,
+        target,
+        LIST.holding(dense(evaluator, joined, node)[:max_length]) if len(joined.items) > max_length else joined,
+        node,
     )
 
 
-def assign_element(run: Evaluator, receiver: Any, index: Any, value: Any, node: Node) -> None:
-    """``receiver[index] = value``. The items keep their places, so that a loop through the list can go on."""
-    terms, target = run.terms, run.changeable(receiver, node)
-    if isinstance(target, Box) and isinstance(run.peek(target), Display):
-        old = run.context.inside_of(target, part_asked(index))
+def assign_element(evaluator: Evaluator, receiver: Any, index: Any, value: Any, node: Node) -> None:
+    """Execute ``receiver[index] = value``. Items keep their positions, so a loop over the list can continue."""
+    terms, target = evaluator.terms, evaluator.changeable(receiver, node)
+    if isinstance(target, Box) and isinstance(evaluator.peek(target), Display):
+        old = evaluator.context.inside_of(target, part_asked(index))
     else:
-        old = listed(run, target, node)
-    k = checked_index(run, old, index, node)
-    places = ranks(run, old, node)
-    items = tuple(run.choose(terms.eq(k, place), value, item) for item, place in zip(old.items, places, strict=True))
-    if isinstance(target, Box) and isinstance(run.peek(target), Display):
-        run.assign_inside(target, replace(old, items=items), part_asked(index))
+        old = listed(evaluator, target, node)
+    k = checked_index(evaluator, old, index, node)
+    indices = ranks(evaluator, old, node)
+    items = tuple(
+        evaluator.choose(terms.eq(k, position), value, item) for item, position in zip(old.items, indices, strict=True)
+    )
+    if isinstance(target, Box) and isinstance(evaluator.peek(target), Display):
+        evaluator.assign_inside(target, replace(old, items=items), part_asked(index))
     else:
-        _write(run, target, replace(old, items=items), node)
+        _write(evaluator, target, replace(old, items=items), node)
 
 
 def part_asked(key: Any) -> Any:
-    """An index or key, if it is a number that is known and stands for no other: see ``Context.inside_of``."""
+    """Return an index or key if it is a non-negative constant, else None. See ``Context.load_box``."""
     is_known = is_of(key, (IntType, EnumType)) and key.leaf.is_const and key.leaf.data >= 0
     return key.leaf.data if is_known else None
 
 
-def delete_slice(run: Evaluator, receiver: Any, bounds: Bounds, node: Node) -> None:
-    """``del receiver[a:b]``."""
-    target, old = _read(run, receiver, node)
-    _write(run, target, sliced(run, old, bounds, node, is_inside=False), node)
+def delete_slice(evaluator: Evaluator, receiver: Any, bounds: Bounds, node: Node) -> None:
+    target, old = _read(evaluator, receiver, node)
+    _write(evaluator, target, sliced(evaluator, old, bounds, node, is_inside=False), node)
 
 
-def pop(run: Evaluator, receiver: Any, node: Node, index: Any = None, /) -> Any:
-    """``receiver.pop(index)``. The list that is left has an item less, so that ``while xs: xs.pop()`` has an end."""
-    terms = run.terms
-    target, old = _read(run, receiver, node)
-    k = checked_index(run, old, integer(terms.int(-1)) if index is None else index, node)
-    entries = dense(run, old, node)
-    taken = sequences.at_rank(run, entries, [terms.int(at) for at in range(len(entries))], k)
+def pop(evaluator: Evaluator, receiver: Any, node: Node, index: Any = None, /) -> Any:
+    """Evaluate ``receiver.pop(index)``. The list loses one slot, so that unrolling ``while xs: xs.pop()`` ends."""
+    terms = evaluator.terms
+    target, old = _read(evaluator, receiver, node)
+    k = checked_index(evaluator, old, integer(terms.int(-1)) if index is None else index, node)
+    entries = dense(evaluator, old, node)
+    taken = sequences.at_rank(evaluator, entries, [terms.int(i) for i in range(len(entries))], k)
     rest = [
-        (item if index is None else run.choose(terms.lt(terms.int(at), k), item, following), there)
-        for at, ((item, _), (following, there)) in enumerate(pairwise(entries))
+        (item if index is None else evaluator.choose(terms.lt(terms.int(i), k), item, following), present)
+        for i, ((item, _), (following, present)) in enumerate(pairwise(entries))
     ]
-    _write(run, target, LIST.holding(rest), node)
+    _write(evaluator, target, LIST.holding(rest), node)
     return taken
 
 
-def first_hits(run: Evaluator, found: list[Expr]) -> list[Expr]:
-    """For each of some conditions, whether it is the first that holds."""
-    terms, firsts, before = run.terms, [], run.terms.false
-    for hit in found:
+def first_hits(evaluator: Evaluator, matches: list[Expr]) -> list[Expr]:
+    terms, firsts, before = evaluator.terms, [], evaluator.terms.false
+    for hit in matches:
         firsts.append(terms.and_(terms.not_(before), hit))
         before = terms.or_(before, hit)
     return firsts
 
 
-def _find(run: Evaluator, elements: Display, item: Any, node: Node) -> list[Expr]:
-    found = hits(run, item, elements.entries(run.terms), node)
-    run.check(run.terms.or_(*found), "the element is not in the list", node)
-    return first_hits(run, found)
+def _find(evaluator: Evaluator, elements: Display, item: Any, node: Node) -> list[Expr]:
+    matches = hits(evaluator, item, elements.entries(evaluator.terms), node)
+    evaluator.check(evaluator.terms.or_(*matches), "the element is not in the list", node)
+    return first_hits(evaluator, matches)
 
 
-def _remove(run: Evaluator, receiver: Any, node: Node, item: Any, /) -> Any:
-    terms = run.terms
-    target, old = _read(run, receiver, node)
-    pairs = zip(old.entries(terms), _find(run, old, item, node), strict=True)
-    rest = old.holding([(one, terms.and_(there, terms.not_(is_it))) for (one, there), is_it in pairs])
+def _remove(evaluator: Evaluator, receiver: Any, node: Node, item: Any, /) -> Any:
+    terms = evaluator.terms
+    target, old = _read(evaluator, receiver, node)
+    pairs = zip(old.entries(terms), _find(evaluator, old, item, node), strict=True)
+    rest = old.holding([(element, terms.and_(present, terms.not_(matches))) for (element, present), matches in pairs])
     if rest.is_ordered and len(rest.items) == len(old.items):
-        rest = LIST.holding(dense(run, rest, node)[:-1])
-    return _write(run, target, rest, node)
+        rest = LIST.holding(dense(evaluator, rest, node)[:-1])
+    return _write(evaluator, target, rest, node)
 
 
-def _index(run: Evaluator, receiver: Any, node: Node, item: Any, /) -> Any:
-    elements, found = listed(run, receiver, node), run.terms.int(0)
-    for is_it, place in zip(_find(run, elements, item, node), ranks(run, elements, node), strict=True):
-        found = run.terms.ite(is_it, place, found)
-    return integer(found)
+def _index(evaluator: Evaluator, receiver: Any, node: Node, item: Any, /) -> Any:
+    elements, result = listed(evaluator, receiver, node), evaluator.terms.int(0)
+    for matches, position in zip(_find(evaluator, elements, item, node), ranks(evaluator, elements, node), strict=True):
+        result = evaluator.terms.ite(matches, position, result)
+    return integer(result)
 
 
-def _count(run: Evaluator, receiver: Any, node: Node, item: Any, /) -> Any:
-    entries: Entries = listed(run, receiver, node).entries(run.terms)
-    return integer(count_of(run.terms, [(None, hit) for hit in hits(run, item, entries, node)]))
+def _count(evaluator: Evaluator, receiver: Any, node: Node, item: Any, /) -> Any:
+    entries: Entries = listed(evaluator, receiver, node).entries(evaluator.terms)
+    return integer(count_of(evaluator.terms, [(None, hit) for hit in hits(evaluator, item, entries, node)]))
 
 
-def _clear(run: Evaluator, receiver: Any, node: Node) -> Any:
-    return _write(run, run.changeable(receiver, node), LIST, node)
+def _clear(evaluator: Evaluator, receiver: Any, node: Node) -> Any:
+    return _write(evaluator, evaluator.changeable(receiver, node), LIST, node)
 
 
-def _reverse(run: Evaluator, receiver: Any, node: Node) -> Any:
-    target, old = _read(run, receiver, node)
-    return _write(run, target, old.holding(old.entries(run.terms)[::-1]), node)
+def _reverse(evaluator: Evaluator, receiver: Any, node: Node) -> Any:
+    target, old = _read(evaluator, receiver, node)
+    return _write(evaluator, target, old.holding(old.entries(evaluator.terms)[::-1]), node)
 
 
-def _sort(run: Evaluator, receiver: Any, node: Node, *, key: Any = None, reverse: Any = None) -> Any:
-    target, old = _read(run, receiver, node)
-    is_reversed = run.truth(reverse or truth(run.terms.false), node)
-    return _write(run, target, in_order(run, old, key, is_reversed, node), node)
+def _sort(evaluator: Evaluator, receiver: Any, node: Node, *, key: Any = None, reverse: Any = None) -> Any:
+    target, old = _read(evaluator, receiver, node)
+    is_reversed = evaluator.truth(reverse or truth(evaluator.terms.false), node)
+    return _write(evaluator, target, in_order(evaluator, old, key, is_reversed, node), node)
 
 
-def appendleft(run: Evaluator, receiver: Any, node: Node, item: Any, /) -> Any:
-    """``receiver.insert(0, item)``."""
-    return _insert(run, receiver, node, integer(run.terms.int(0)), item)
+def appendleft(evaluator: Evaluator, receiver: Any, node: Node, item: Any, /) -> Any:
+    return _insert(evaluator, receiver, node, integer(evaluator.terms.int(0)), item)
 
 
 OF_TUPLES: dict[str, Callable[..., Any]] = {"count": _count, "index": _index}

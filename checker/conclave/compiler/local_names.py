@@ -1,4 +1,4 @@
-"""Local names: what they stand for after paths have joined, and how they are read."""
+"""Local variables: scoping, and merging their values where paths join."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ Names = dict[str, Any]
 
 @dataclass(eq=False, repr=False)
 class Pending:
-    """A choice between what a name stands for on two paths; None where it has no value. It is made when it is read."""
+    """A lazy merge of a variable's values on two paths, resolved when it is read. None means unbound."""
 
     condition: Expr
     then: Any
@@ -24,44 +24,43 @@ class Pending:
     made: tuple[Any, Expr] | None = None
 
 
-def merged(run: Evaluator, condition: Expr, a: Names, b: Names) -> Names:
-    """The names after two paths."""
-    found = {}
+def merged(evaluator: Evaluator, condition: Expr, a: Names, b: Names) -> Names:
+    result = {}
     for name, x in a.items():
         y = b.get(name)
         if x is y:
-            found[name] = x
+            result[name] = x
         elif y is None or isinstance(x, (Pending, Clash)) or isinstance(y, (Pending, Clash)):
-            found[name] = Pending(condition, x, y)
+            result[name] = Pending(condition, x, y)
         else:
-            found[name] = run.choose(condition, x, y)
-    return found | {name: Pending(condition, None, y) for name, y in b.items() if name not in a}
+            result[name] = evaluator.choose(condition, x, y)
+    return result | {name: Pending(condition, None, y) for name, y in b.items() if name not in a}
 
 
-def bind(run: Evaluator, name: str, value: Any, frame: Frame) -> None:
-    """Assign a name by a statement or a clause."""
+def bind(evaluator: Evaluator, name: str, value: Any, frame: Frame) -> None:
+    """Assign a variable in a statement or a ``for`` clause, following ``nonlocal``."""
     if frame.around is None or frame.is_generator or name in frame.function.local_names or name[0] == "%":
         frame.names[name] = value
         return
     while frame.around is not None and (frame.is_generator or name not in frame.function.local_names):
         frame = frame.around
-    frame.names[name] = Pending(run.context.path, value, frame.names.get(name))
-    run.context.changed_outside(name)
+    frame.names[name] = Pending(evaluator.context.path, value, frame.names.get(name))
+    evaluator.context.changed_outside(name)
 
 
-def let(run: Evaluator, name: str, value: Any, frame: Frame) -> None:
-    """Assign a name inside of an expression, of which only a part may be evaluated."""
+def let(evaluator: Evaluator, name: str, value: Any, frame: Frame) -> None:
+    """Assign a variable inside an expression, which may be evaluated on only some paths."""
     while name[0] != "%" and frame.is_generator and frame.around is not None:
         frame = frame.around
     if name[0] != "%" and name not in frame.function.local_names:
-        bind(run, name, value, frame)
+        bind(evaluator, name, value, frame)
         return
-    is_certain = name[0] == "%" or run.context.path is frame.start
-    frame.names[name] = value if is_certain else Pending(run.context.path, value, frame.names.get(name))
+    is_certain = name[0] == "%" or evaluator.context.path is frame.start
+    frame.names[name] = value if is_certain else Pending(evaluator.context.path, value, frame.names.get(name))
 
 
-def read(run: Evaluator, node: Local, frame: Frame) -> Any:
-    """What a name stands for here."""
+def read(evaluator: Evaluator, node: Local, frame: Frame) -> Any:
+    """Return the value of a variable. Reading an unbound variable is a model error."""
     name, scope = node.name, frame
     while (
         name not in scope.names
@@ -69,48 +68,48 @@ def read(run: Evaluator, node: Local, frame: Frame) -> Any:
         and (scope.is_generator or name not in scope.function.local_names)
     ):
         scope = scope.around
-    found = scope.names.get(name)
-    if run.names_read is not None:
-        run.names_read.append((scope, name))
-    if type(found) is Pending:
-        found, has_value = _settled(run, found)
-        run.check(has_value, f"{name} has no value here", node)
-    if found is None:
+    value = scope.names.get(name)
+    if evaluator.names_read is not None:
+        evaluator.names_read.append((scope, name))
+    if type(value) is Pending:
+        value, has_value = _settled(evaluator, value)
+        evaluator.check(has_value, f"{name} has no value here", node)
+    if value is None:
         problem = f"{name} may have no value here{nearest(name, frame.names)}"
-        raise run.refuse(problem, "give it one on every path that leads here", node)
-    if type(found) is Clash:
-        raise run.refuse(found.problem, found.remedy, node)
-    if type(found) in (Alias, Cases) and name in frame.function.source.changed_through:
-        _wake(run, found)
-    return found
+        raise evaluator.refuse(problem, "give it one on every path that leads here", node)
+    if type(value) is Clash:
+        raise evaluator.refuse(value.problem, value.remedy, node)
+    if type(value) in (Alias, Cases) and name in frame.function.source.changed_through:
+        _wake(evaluator, value)
+    return value
 
 
-def _wake(run: Evaluator, thing: Any) -> None:
-    if isinstance(thing, Alias):
-        run.aliases.wake(thing)
-    for one, when in thing.cases if isinstance(thing, Cases) else ():
-        if isinstance(one, Alias):
-            run.where(when, lambda one=one: run.aliases.wake(one))  # type: ignore[misc]
+def _wake(evaluator: Evaluator, obj: Any) -> None:
+    if isinstance(obj, Alias):
+        evaluator.aliases.wake(obj)
+    for case, guard in obj.cases if isinstance(obj, Cases) else ():
+        if isinstance(case, Alias):
+            evaluator.where(guard, lambda case=case: evaluator.aliases.wake(case))  # type: ignore[misc]
 
 
-def _settled(run: Evaluator, thing: Any) -> tuple[Any, Expr]:
-    """What a name stands for where it has a value, and where it has one."""
-    terms, context = run.terms, run.context
-    while isinstance(thing, Pending):
-        if context.exclude(context.path, thing.condition):
-            thing = thing.otherwise
-        elif context.exclude(context.path, terms.not_(thing.condition)):
-            thing = thing.then
+def _settled(evaluator: Evaluator, obj: Any) -> tuple[Any, Expr]:
+    """Return a variable's value on the current path, and the condition under which it is bound."""
+    terms, context = evaluator.terms, evaluator.context
+    while isinstance(obj, Pending):
+        if context.exclude(context.path, obj.condition):
+            obj = obj.otherwise
+        elif context.exclude(context.path, terms.not_(obj.condition)):
+            obj = obj.then
         else:
             break
-    return _made(run, thing)
+    return _made(evaluator, obj)
 
 
-def _made(run: Evaluator, thing: Any) -> tuple[Any, Expr]:
-    if not isinstance(thing, Pending):
-        return (NOTHING, run.terms.false) if thing is None else (thing, run.terms.true)
-    if thing.made is None:
-        (x, has_x), (y, has_y) = _made(run, thing.then), _made(run, thing.otherwise)
-        clash = next((one for one in (x, y) if isinstance(one, Clash)), None)
-        thing.made = clash or run.choose(thing.condition, x, y), run.terms.ite(thing.condition, has_x, has_y)
-    return thing.made
+def _made(evaluator: Evaluator, obj: Any) -> tuple[Any, Expr]:
+    if not isinstance(obj, Pending):
+        return (NOTHING, evaluator.terms.false) if obj is None else (obj, evaluator.terms.true)
+    if obj.made is None:
+        (x, has_x), (y, has_y) = _made(evaluator, obj.then), _made(evaluator, obj.otherwise)
+        poison = next((side for side in (x, y) if isinstance(side, Clash)), None)
+        obj.made = poison or evaluator.choose(obj.condition, x, y), evaluator.terms.ite(obj.condition, has_x, has_y)
+    return obj.made

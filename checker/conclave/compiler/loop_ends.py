@@ -1,4 +1,4 @@
-"""That a ``while`` loop has ended in every state, shown by trying all values of the few cells that it depends on."""
+"""Shows that a ``while`` loop has ended in every state, by enumerating the few cells that its condition reads."""
 
 from __future__ import annotations
 
@@ -12,11 +12,11 @@ from conclave.compiler.expr import Expr, Op, Terms, cell_of
 
 _MOST_STATES = 512
 _EFFORT = 150_000
-"""Expressions that are evaluated for one loop."""
+"""Limit on the expressions evaluated for one loop."""
 
 
 class Survivors:
-    """The states in which a loop may still go on. Conditions that are too much work are left out: more survive."""
+    """Over-approximates the states in which a loop is still running. Expensive conditions are ignored."""
 
     def __init__(self) -> None:
         self._cells: dict[Expr, Sequence[Any]] = {}
@@ -25,38 +25,38 @@ class Survivors:
         self._effort = _EFFORT
 
     def remain(self, condition: Expr) -> bool:
-        """Whether some state may meet the condition of this turn, and those of all before."""
+        """Return whether some state may satisfy this iteration's condition and all earlier ones."""
         if self._effort <= 0:
             return True
         added = [self._add(part) for part in (condition.args if condition.op is Op.AND else (condition,))]
         if not any(added):
             self._effort -= _EFFORT // 4
             return True
-        order, numbers = sorted(self._needed, key=lambda one: one.number), list(map(cell_of, self._cells))
+        order, numbers = sorted(self._needed, key=lambda expr: expr.number), list(map(cell_of, self._cells))
         for values in product(*self._cells.values()):
             cells: Any = dict(zip(numbers, values, strict=True))
-            known: dict[Expr, Any] = {}
-            for one in order:
-                known[one] = value_of(one, [known.get(arg, 0) for arg in one.args], cells)
+            results: dict[Expr, Any] = {}
+            for expr in order:
+                results[expr] = value_of(expr, [results.get(arg, 0) for arg in expr.args], cells)
             self._effort -= len(order)
-            if self._effort <= 0 or all(known[one] for one in self._conditions):
+            if self._effort <= 0 or all(results[expr] for expr in self._conditions):
                 return True
         return False
 
     def _add(self, condition: Expr) -> bool:
-        """Of queues only the lengths are tried, so a condition must not look at their elements."""
+        """Track a condition if it is cheap. Only the lengths of queues are enumerated, not their elements."""
         new: set[Expr] = set()
-        waiting = [condition]
-        while waiting:
-            one = waiting.pop()
-            is_unbounded = one.op is Op.LENGTH and one.high > Terms.shape(one.args[0])[1]
-            if one.op in (Op.ITEM, Op.ENTRY) or is_unbounded:
+        worklist = [condition]
+        while worklist:
+            expr = worklist.pop()
+            is_unbounded = expr.op is Op.LENGTH and expr.high > Terms.shape(expr.args[0])[1]
+            if expr.op in (Op.ITEM, Op.ENTRY) or is_unbounded:
                 return False
-            if one not in new and one not in self._needed:
-                new.add(one)
-                waiting += one.args[:1] if one.op in (Op.PUSH, Op.PREPEND) else one.args
-        read = sorted((one for one in new if cell_of(one) is not None), key=lambda one: one.number)
-        cells = self._cells | {one: _values(one) for one in read}
+            if expr not in new and expr not in self._needed:
+                new.add(expr)
+                worklist += expr.args[:1] if expr.op in (Op.PUSH, Op.PREPEND) else expr.args
+        read = sorted((expr for expr in new if cell_of(expr) is not None), key=lambda expr: expr.number)
+        cells = self._cells | {cell: _values(cell) for cell in read}
         if math.prod(map(len, cells.values())) > _MOST_STATES or len(set(map(cell_of, cells))) < len(cells):
             return False
         self._cells = cells
@@ -66,7 +66,7 @@ class Survivors:
 
 
 def _values(cell: Expr) -> Sequence[Any]:
-    """The largest first: a full collection keeps a loop going longest."""
+    """Return the values of a cell, largest first, since a full collection keeps a loop running longest."""
     if cell.op is Op.FIFO_CELL:
         return [(0,) * length for length in range(cell.data[2], -1, -1)]
     return range(cell.high, cell.low - 1, -1)

@@ -1,4 +1,4 @@
-"""Which methods a value has, and how one is called."""
+"""Method lookup and method calls on symbolic values."""
 
 from __future__ import annotations
 
@@ -21,40 +21,39 @@ from conclave.language import types
 from conclave.language.model import nearest
 
 
-def _copy(run: Evaluator, receiver: Any, node: Node) -> Any:
-    return records.copied(run, receiver, node)
+def _copy(evaluator: Evaluator, receiver: Any, node: Node) -> Any:
+    return records.copied(evaluator, receiver, node)
 
 
-def _replace(run: Evaluator, receiver: Any, node: Node, /, **fields: Any) -> Any:
-    return records.replaced(run, receiver, fields, node)
+def _replace(evaluator: Evaluator, receiver: Any, node: Node, /, **fields: Any) -> Any:
+    return records.replaced(evaluator, receiver, fields, node)
 
 
-def demand_string(run: Evaluator, value: Any, node: Node) -> Text:
-    """Refuse what Python cannot join with a string."""
+def demand_string(evaluator: Evaluator, value: Any, node: Node) -> Text:
     if not isinstance(value, Text) and not is_string(value):
-        raise run.fails(f"{describe(value)} where a string is needed", "write str(...), or an f-string", node)
+        raise evaluator.fails(f"{describe(value)} where a string is needed", "write str(...), or an f-string", node)
     return Text()
 
 
 def _computed(name: str) -> Callable[..., Any]:
-    """A method of numbers or strings."""
+    """Return a method of integers or strings, which Python computes for all possible arguments."""
 
-    def method(run: Evaluator, receiver: Any, node: Node, /, *arguments: Any, **named: Any) -> Any:
-        for item in listed(run, arguments[0], node).items if name == "join" and arguments else ():
-            run.each(item, lambda one: demand_string(run, one, node), node)
+    def method(evaluator: Evaluator, receiver: Any, node: Node, /, *arguments: Any, **keywords: Any) -> Any:
+        for item in listed(evaluator, arguments[0], node).items if name == "join" and arguments else ():
+            evaluator.each(item, lambda case: demand_string(evaluator, case, node), node)
         if name == "format" and isinstance(receiver, Static):
             count, template = len(arguments), receiver.value
             return formatted(
-                run,
-                lambda *row: template.format(*row[:count], **dict(zip(named, row[count:], strict=True))),
-                [*arguments, *named.values()],
+                evaluator,
+                lambda *row: template.format(*row[:count], **dict(zip(keywords, row[count:], strict=True))),
+                [*arguments, *keywords.values()],
                 node,
             )
         if name in ("format", "join"):
             return Text()
-        if named or not all(is_listable(run.frozen(one, node)) for one in arguments):
-            raise run.refuse(f"these arguments of {name}", "give it numbers or strings, without names", node)
-        return tabulated(run, lambda one, *more: getattr(one, name)(*more), [receiver, *arguments], node)
+        if keywords or not all(is_listable(evaluator.frozen(arg, node)) for arg in arguments):
+            raise evaluator.refuse(f"these arguments of {name}", "give it numbers or strings, without names", node)
+        return tabulated(evaluator, lambda value, *args: getattr(value, name)(*args), [receiver, *arguments], node)
 
     return method
 
@@ -79,11 +78,10 @@ _OF_STRINGS = {name: _computed(name) for name in dir(str) if not name.startswith
 
 
 def _reading(name: str) -> Callable[..., Any]:
-    """A method of an ``Opaque`` that does not change it."""
 
-    def method(run: Evaluator, receiver: Opaque, node: Node, /, *arguments: Any) -> Any:
-        result = computed(run, lambda value, *row: getattr(value, name)(*row), [receiver, *arguments], node)
-        return records.copied(run, result, node) if name == "copy" else result
+    def method(evaluator: Evaluator, receiver: Opaque, node: Node, /, *arguments: Any) -> Any:
+        result = computed(evaluator, lambda value, *row: getattr(value, name)(*row), [receiver, *arguments], node)
+        return records.copied(evaluator, result, node) if name == "copy" else result
 
     return method
 
@@ -95,7 +93,6 @@ _OF_CONSTANTS = {
 
 
 def methods_of(value: Any) -> Mapping[str, Callable[..., Any]]:
-    """By name, the methods of a value."""
     if isinstance(value, Display):
         if value.cls is Counter:
             return dicts.OF_COUNTERS | _COPY
@@ -109,34 +106,35 @@ def methods_of(value: Any) -> Mapping[str, Callable[..., Any]]:
     return next((methods for kind, methods in _OF_TYPES.items() if is_of(value, kind)), {})
 
 
-def method_of(run: Evaluator, receiver: Any, name: str, node: Node) -> Method:
-    """A method of a value; raises ``ModelMistake`` where it has none such."""
-    value = run.peek(receiver)
-    known = methods_of(value)
-    if name in known:
+def method_of(evaluator: Evaluator, receiver: Any, name: str, node: Node) -> Method:
+    """Return a bound method. Raise ``ModelMistake`` if the value has no such method."""
+    value = evaluator.peek(receiver)
+    methods = methods_of(value)
+    if name in methods:
         return Method(name, receiver)
-    remedy = f"its operations: {', '.join(known)}" if known else "it has no methods: use operators"
+    remedy = f"its operations: {', '.join(methods)}" if methods else "it has no methods: use operators"
     if is_of(value, types.EnumType):
         remedy = "compare it with members; it has .name and .value"
-    refuse = run.refuse if known or isinstance(value, Stream) else run.fails
-    raise refuse(f"{describe(receiver)} has no {name}{nearest(name, known)}", remedy, node)
+    refuse = evaluator.refuse if methods or isinstance(value, Stream) else evaluator.fails
+    raise refuse(f"{describe(receiver)} has no {name}{nearest(name, methods)}", remedy, node)
 
 
 _signature = cache(inspect.signature)
 
 
-def call_method(run: Evaluator, method: Method, arguments: Sequence[Any], named: dict[str, Any], node: Node) -> Any:
-    """The result of a method of a value."""
+def call_method(
+    evaluator: Evaluator, method: Method, arguments: Sequence[Any], keywords: dict[str, Any], node: Node
+) -> Any:
 
     def call(receiver: Any) -> Any:
-        method_of(run, receiver, method.name, node)
-        function = methods_of(run.peek(receiver))[method.name]
-        if named or len(arguments) + 3 != function.__code__.co_argcount:
+        method_of(evaluator, receiver, method.name, node)
+        function = methods_of(evaluator.peek(receiver))[method.name]
+        if keywords or len(arguments) + 3 != function.__code__.co_argcount:
             try:
-                _signature(function).bind(run, receiver, node, *arguments, **named)
+                _signature(function).bind(evaluator, receiver, node, *arguments, **keywords)
             except TypeError as problem:
                 remedy = "give it the arguments that it takes in Python"
-                raise run.refuse(f"{method.name}(...): {problem}", remedy, node) from None
-        return function(run, receiver, node, *arguments, **named)
+                raise evaluator.refuse(f"{method.name}(...): {problem}", remedy, node) from None
+        return function(evaluator, receiver, node, *arguments, **keywords)
 
-    return run.each_object(method.receiver, call, node)
+    return evaluator.each_object(method.receiver, call, node)

@@ -1,4 +1,4 @@
-"""How long loops within each other may be: the compiler unrolls them."""
+"""Limits the total number of iterations of nested loops, which the compiler unrolls."""
 
 from __future__ import annotations
 
@@ -6,29 +6,28 @@ from conclave.base.errors import ModelMistake
 from conclave.frontend.core import Node
 
 MOST_NESTED_TURNS = 2_000_000
-"""Of loops within each other, in one step or property: to unroll so many takes minutes."""
+"""Limit for one step or property. Unrolling this many iterations takes minutes."""
 
 _SEEN = 3_000
-"""Turns that are taken before loops are judged by their lengths: many leave early, or are entered seldom."""
+"""Iterations unrolled before the limit applies, since many loops exit early or are rarely entered."""
 
 
 class NestedLoops:
-    """The loops that are being unrolled, in one step or property."""
+    """The stack of loops being unrolled in one step or property."""
 
     def __init__(self) -> None:
         self._totals = [1]
-        """By depth: the turns of a loop, times those of the loops around it."""
+        """For each depth, the product of the lengths of that loop and the enclosing loops."""
         self._turns = 0
         self._refusal: ModelMistake | None = None
 
     def enter(self, length: int) -> None:
-        """A loop of so many turns at most begins."""
         self._totals.append(self._totals[-1] * length)
 
     def turn(self, node: Node) -> None:
-        """A turn of the innermost loop begins; raises ``ModelMistake`` if there are too many to come.
+        """Count an iteration of the innermost loop. Raise ``ModelMistake`` if too many are ahead.
 
-        From then on every turn does, since the search for more mistakes goes on.
+        Every later call raises too, since execution continues in search of more mistakes.
         """
         self._turns += 1
         if self._refusal is None and self._turns > _SEEN and self._totals[-1] > MOST_NESTED_TURNS:
@@ -41,5 +40,4 @@ class NestedLoops:
             raise self._refusal
 
     def leave(self) -> None:
-        """The innermost loop has ended."""
         self._totals.pop()

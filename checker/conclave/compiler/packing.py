@@ -1,4 +1,7 @@
-"""Values as single numbers, and the sorted slots of bags."""
+"""Bit-packing of values into single integers, and the encoding of queues and bags.
+
+A bag is a row of slots in descending order. A slot holds 0 if it is empty, and otherwise a packed element plus 1.
+"""
 
 from __future__ import annotations
 
@@ -11,86 +14,86 @@ from conclave.language.types import FifoLeaf, FifoType, Type
 
 
 def pack(terms: Terms, value: Value) -> Expr:
-    """A value as one number; see ``Type.pack``."""
+    """Pack a value into one integer. See ``Type.pack``."""
 
-    def numbers(leaf: FifoLeaf, queue: Expr) -> list[Expr]:
-        places = [terms.ite(there, one, terms.int(0)) for one, there in queue_elements(terms, queue, leaf.capacity)]
-        return [terms.length(queue), *places, *[terms.int(0)] * (leaf.capacity - len(places))]
+    def flatten(leaf: FifoLeaf, queue: Expr) -> list[Expr]:
+        slots = [
+            terms.ite(present, item, terms.int(0)) for item, present in queue_elements(terms, queue, leaf.capacity)
+        ]
+        return [terms.length(queue), *slots, *[terms.int(0)] * (leaf.capacity - len(slots))]
 
     parts = []
-    for leaf, expr in zip(value.type.scalar_leaves, value.type.spread_out(value.leaves, numbers), strict=True):
-        number = terms.narrow(terms.number(expr), leaf.low, leaf.high)  # an endless number may be larger
+    for leaf, expr in zip(value.type.scalar_leaves, value.type.spread_out(value.leaves, flatten), strict=True):
+        number = terms.narrow(terms.number(expr), leaf.low, leaf.high)  # an unbounded counter may be larger
         parts.append((terms.sub(number, terms.int(leaf.low)), leaf.bits))
     return terms.concat(parts)
 
 
-def unpack(terms: Terms, of: Type, packed: Expr) -> Value:
-    """The value whose packed form is given."""
+def unpack(terms: Terms, value_type: Type, packed: Expr) -> Value:
     leaves, shift = [], 0
-    for leaf in of.scalar_leaves:
+    for leaf in value_type.scalar_leaves:
         number = terms.add(terms.extract(packed, shift, leaf.bits), terms.int(leaf.low))
         leaves.append(terms.narrow(number, leaf.low, leaf.high))
         shift += leaf.bits
 
-    def queue(leaf: FifoLeaf, length: Expr, places: list[Expr]) -> Expr:
-        held = ((one, terms.lt(terms.int(k), length)) for k, one in enumerate(places))
-        return queue_of(terms, leaf.bits, leaf.capacity, held)
+    def queue(leaf: FifoLeaf, length: Expr, slots: list[Expr]) -> Expr:
+        entries = ((item, terms.lt(terms.int(k), length)) for k, item in enumerate(slots))
+        return queue_of(terms, leaf.bits, leaf.capacity, entries)
 
-    return Value(of, tuple(typed_leaves(terms, of, of.gathered(leaves, queue))))
+    return Value(value_type, tuple(typed_leaves(terms, value_type, value_type.gathered(leaves, queue))))
 
 
 def queue_of(terms: Terms, bits: int, capacity: int, elements: Iterable[tuple[Expr, Expr]]) -> Expr:
-    """The queue of those packed elements that are there; each comes with whether it is."""
     queue = terms.fifo_empty(bits, capacity)
-    for packed, there in elements:
-        queue = terms.ite(there, terms.push(queue, packed), queue)
+    for packed, present in elements:
+        queue = terms.ite(present, terms.push(queue, packed), queue)
     return queue
 
 
 def queue_elements(terms: Terms, queue: Expr, capacity: int) -> list[tuple[Expr, Expr]]:
-    """The packed elements of a queue, each with whether it is there."""
+    """Return the packed elements of a queue, with their presence conditions."""
     length = terms.length(queue)
-    found = []
+    entries = []
     for k in range(min(capacity, length.high)):
         if k % 1000 == 0:
-            keep_going()  # there may be room for billions
-        place = terms.int(k)
-        found.append((terms.item(queue, place), terms.lt(place, length)))
-    return found
+            keep_going()  # the capacity may be in the billions
+        index = terms.int(k)
+        entries.append((terms.item(queue, index), terms.lt(index, length)))
+    return entries
 
 
 def packed_elements(terms: Terms, container: Value) -> list[tuple[Expr, Expr]]:
-    """The packed elements of a bag or a queue, each with whether it is there."""
-    of = container.type
-    if isinstance(of, FifoType):
-        return queue_elements(terms, container.leaf, of.capacity)
+    """Return the packed elements of a bag or a queue, with their presence conditions."""
+    value_type = container.type
+    if isinstance(value_type, FifoType):
+        return queue_elements(terms, container.leaf, value_type.capacity)
     return [(slot_content(terms, slot), terms.not_(terms.eq(slot, terms.int(0)))) for slot in container.leaves]
 
 
 def slot_content(terms: Terms, slot: Expr) -> Expr:
-    """The packed element in a slot of a bag that is not empty."""
+    """Return the packed element in an occupied slot of a bag."""
     return terms.narrow(terms.sub(slot, terms.int(1)), 0, max(slot.high - 1, 0))
 
 
 def bag_add(terms: Terms, bag: Value, element: Value) -> tuple[Value, Expr]:
-    """The bag with one element more, and whether there was room. Slots stay in descending order."""
-    room = terms.eq(bag.leaves[-1], terms.int(0))
-    rest = terms.add(pack(terms, element), terms.int(1))
+    """Return the bag with an element inserted in order, and the condition that a slot was free."""
+    has_space = terms.eq(bag.leaves[-1], terms.int(0))
+    carry = terms.add(pack(terms, element), terms.int(1))
     slots = []
     for slot in bag.leaves:
-        smaller = terms.lt(slot, rest)
-        slots.append(terms.ite(smaller, rest, slot))
-        rest = terms.ite(smaller, slot, rest)
-    return Value(bag.type, tuple(slots)), room
+        smaller = terms.lt(slot, carry)
+        slots.append(terms.ite(smaller, carry, slot))
+        carry = terms.ite(smaller, slot, carry)
+    return Value(bag.type, tuple(slots)), has_space
 
 
 def bag_remove(terms: Terms, bag: Value, packed: Expr) -> tuple[Value, Expr]:
-    """The bag with one element (given packed) less, and whether it was in."""
+    """Return the bag without one copy of a packed element, and the condition that it was present."""
     wanted = terms.add(packed, terms.int(1))
-    found = terms.false
+    is_found = terms.false
     slots = []
     for k, slot in enumerate(bag.leaves):
-        found = terms.or_(found, terms.eq(slot, wanted))
+        is_found = terms.or_(is_found, terms.eq(slot, wanted))
         following = bag.leaves[k + 1] if k + 1 < len(bag.leaves) else terms.int(0)
-        slots.append(terms.ite(found, following, slot))
-    return Value(bag.type, tuple(slots)), found
+        slots.append(terms.ite(is_found, following, slot))
+    return Value(bag.type, tuple(slots)), is_found

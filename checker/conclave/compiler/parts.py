@@ -1,4 +1,4 @@
-"""The fields of records and the elements of maps, of values and of parts of the state alike."""
+"""Selects record fields and map elements, uniformly for values, places and aliases."""
 
 from __future__ import annotations
 
@@ -12,53 +12,52 @@ from conclave.frontend.core import Node
 from conclave.language import types
 
 
-def field(run: Evaluator, base: Any, k: int, node: Node) -> Any:
-    """Field number ``k`` of a record."""
-    of = base.type
+def field(evaluator: Evaluator, base: Any, k: int, node: Node) -> Any:
+    record_type = base.type
 
-    def part(whole: Any) -> Any:
-        if isinstance(whole, Value):
-            return field_of(whole, k)
-        return whole.part(of.types[k], of.starts[k], f"{whole.text}.{of.names[k]}")
+    def part(record: Any) -> Any:
+        if isinstance(record, Value):
+            return field_of(record, k)
+        return record.part(record_type.types[k], record_type.starts[k], f"{record.text}.{record_type.names[k]}")
 
-    return _part(run, base, part, node)
-
-
-def entry(run: Evaluator, base: Any, k: Expr, node: Node) -> Any:
-    """The element of a map at place ``k`` of its domain."""
-    return _part(run, base, lambda whole: element(run, whole, k), node)
+    return _part(evaluator, base, part, node)
 
 
-def _part(run: Evaluator, base: Any, part: Callable[[Any], Any], node: Node) -> Any:
+def entry(evaluator: Evaluator, base: Any, k: Expr, node: Node) -> Any:
+    """Return the element of a map at index ``k`` of its domain."""
+    return _part(evaluator, base, lambda container: element(evaluator, container, k), node)
+
+
+def _part(evaluator: Evaluator, base: Any, part: Callable[[Any], Any], node: Node) -> Any:
     if isinstance(base, Alias):
-        return run.aliases.part(base, part(base.place), part(run.aliases.shown(base, node)))
+        return evaluator.aliases.part(base, part(base.place), part(evaluator.aliases.shown(base, node)))
     return part(base)
 
 
-def known_element(run: Evaluator, base: Place, k: int) -> Place:
-    """As ``entry``, for a part of the state and a place that is known."""
-    known, key = run.context.cells.elements, (base[1:], k)
-    found = known.get(key)
-    if found is None:
-        of = base.type
-        assert isinstance(of, types.MapType)
-        text = f"{base.text}[{of.domain.show(of.keys[k])}]"
-        found = known[key] = base.part(of.of, k * len(of.of.leaves), text)
-    return found
+def known_element(evaluator: Evaluator, base: Place, k: int) -> Place:
+    """Like ``entry``, for a place and a constant index. The result is cached."""
+    cache, key = evaluator.context.cells.elements, (base[1:], k)
+    place = cache.get(key)
+    if place is None:
+        map_type = base.type
+        assert isinstance(map_type, types.MapType)
+        text = f"{base.text}[{map_type.domain.show(map_type.keys[k])}]"
+        place = cache[key] = base.part(map_type.of, k * len(map_type.of.leaves), text)
+    return place
 
 
-def element(run: Evaluator, base: Place | Value, k: Expr) -> Place | Value:
-    """As ``entry``, for what is no alias."""
-    of = base.type
-    assert isinstance(of, types.MapType)
+def element(evaluator: Evaluator, base: Place | Value, k: Expr) -> Place | Value:
+    """Like ``entry``, for a place or a value."""
+    map_type = base.type
+    assert isinstance(map_type, types.MapType)
     if k.is_const and isinstance(base, Place):
-        return known_element(run, base, k.data)
-    width, count = len(of.of.leaves), len(of.keys)
+        return known_element(evaluator, base, k.data)
+    width, count = len(map_type.of.leaves), len(map_type.keys)
     if isinstance(base, Value):
         parts = [base.leaves[j * width : (j + 1) * width] for j in range(count)]
-        return Value(of.of, tuple(run.terms.pick(k, [part[j] for part in parts]) for j in range(width)))
+        return Value(map_type.of, tuple(evaluator.terms.pick(k, [part[j] for part in parts]) for j in range(width)))
     rows = tuple(row[j * width : (j + 1) * width] for row in base.rows for j in range(count))
     selector = k
     if base.selector is not None:
-        selector = run.terms.add(run.terms.mul(base.selector, run.terms.int(count)), k)
-    return Place(of.of, selector, rows, f"{base.text}[...]", base.optional, base.depth + 1)
+        selector = evaluator.terms.add(evaluator.terms.mul(base.selector, evaluator.terms.int(count)), k)
+    return Place(map_type.of, selector, rows, f"{base.text}[...]", base.optional, base.depth + 1)

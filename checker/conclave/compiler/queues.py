@@ -1,4 +1,4 @@
-"""Queues and bags. What a queue can do as a list and is not here is in ``lists``."""
+"""Operations on queues and bags. Queues inherit their other list methods from ``lists.py``."""
 
 from __future__ import annotations
 
@@ -15,9 +15,8 @@ from conclave.frontend.core import Node
 from conclave.language import types
 
 
-def size_of(run: Evaluator, value: Value) -> Expr:
-    """How many elements a bag or queue holds."""
-    terms = run.terms
+def size_of(evaluator: Evaluator, value: Value) -> Expr:
+    terms = evaluator.terms
     if isinstance(value.type, types.FifoType):
         return terms.length(value.leaf)
     total = terms.int(0)
@@ -26,109 +25,126 @@ def size_of(run: Evaluator, value: Value) -> Expr:
     return terms.narrow(total, 0, len(value.leaves))
 
 
-def element(run: Evaluator, base: Any, index: Any, node: Node) -> Value:
-    """``log[k]``."""
-    queue = run.rvalue(base, node)
-    run.context.look_inside(queue)
-    return unpack(run.terms, queue.type.of, run.terms.item(queue.leaf, _place(run, queue, index, node)))
+def element(evaluator: Evaluator, base: Any, index: Any, node: Node) -> Value:
+    queue = evaluator.rvalue(base, node)
+    evaluator.context.look_inside(queue)
+    return unpack(
+        evaluator.terms, queue.type.of, evaluator.terms.item(queue.leaf, _place(evaluator, queue, index, node))
+    )
 
 
-def delete(run: Evaluator, target: Place | Box, index: Any, node: Node) -> None:
-    """``del log[k]``."""
-    k = _place(run, run.rvalue(target, node), index, node)
-    run.update(target, 0, lambda held: run.terms.without(held, k), node)
+def delete(evaluator: Evaluator, target: Place | Box, index: Any, node: Node) -> None:
+    k = _place(evaluator, evaluator.rvalue(target, node), index, node)
+    evaluator.update(target, 0, lambda old: evaluator.terms.without(old, k), node)
 
 
-def _place(run: Evaluator, queue: Value, index: Any, node: Node) -> Expr:
-    """An index, of which a negative one counts from the end; one that the queue does not have is a fault."""
-    terms = run.terms
+def _place(evaluator: Evaluator, queue: Value, index: Any, node: Node) -> Expr:
+    """Resolve an index, which may count from the end. An index out of range is a model error."""
+    terms = evaluator.terms
     assert isinstance(queue.type, types.FifoType)
     length = terms.length(queue.leaf)
-    k = from_end(run, run.number(index, node), length)
-    inside = terms.and_(terms.le(terms.int(0), k), terms.lt(k, length))
-    run.check(inside, "a queue has no element with this index", node)
+    k = from_end(evaluator, evaluator.number(index, node), length)
+    in_range = terms.and_(terms.le(terms.int(0), k), terms.lt(k, length))
+    evaluator.check(in_range, "a queue has no element with this index", node)
     return terms.narrow(k, 0, terms.longest(queue.leaf) - 1)
 
 
-def sliced(run: Evaluator, queue: Value, bounds: Bounds, is_inside: bool = True) -> Value:
-    """A queue of the elements inside of a slice, or of all others."""
-    terms, of = run.terms, queue.type
-    assert isinstance(of, types.FifoType)
-    entries = queue_elements(terms, queue.leaf, of.capacity)
-    inside = in_slice(run, bounds, terms.length(queue.leaf), [terms.int(k) for k in range(len(entries))])
-    held = [
-        (packed, terms.and_(there, is_in if is_inside else terms.not_(is_in)))
-        for (packed, there), is_in in zip(entries, inside, strict=True)
+def sliced(evaluator: Evaluator, queue: Value, bounds: Bounds, is_inside: bool = True) -> Value:
+    """Return a queue of the elements inside a slice, or of those outside it."""
+    terms, queue_type = evaluator.terms, queue.type
+    assert isinstance(queue_type, types.FifoType)
+    entries = queue_elements(terms, queue.leaf, queue_type.capacity)
+    selected = in_slice(evaluator, bounds, terms.length(queue.leaf), [terms.int(k) for k in range(len(entries))])
+    kept = [
+        (packed, terms.and_(present, is_in if is_inside else terms.not_(is_in)))
+        for (packed, present), is_in in zip(entries, selected, strict=True)
     ]
-    return Value(of, (queue_of(terms, of.of.bits, of.capacity, held[::-1] if is_inside and bounds[2] < 0 else held),))
+    return Value(
+        queue_type,
+        (
+            queue_of(
+                terms, queue_type.of.bits, queue_type.capacity, kept[::-1] if is_inside and bounds[2] < 0 else kept
+            ),
+        ),
+    )
 
 
-def push(run: Evaluator, target: Place | Box, packed: Expr, problem: str, node: Node) -> None:
-    """Put a packed element at the tail of a queue; a full one is a fault of the model."""
-    run.context.check_room(run.rvalue(target, node).leaf, problem, node.position)
-    run.update(target, 0, lambda held: run.terms.push(held, packed), node)
+def push(evaluator: Evaluator, target: Place | Box, packed: Expr, problem: str, node: Node) -> None:
+    """Append a packed element to a queue. Overflow is a model error."""
+    evaluator.context.check_room(evaluator.rvalue(target, node).leaf, problem, node.position)
+    evaluator.update(target, 0, lambda old: evaluator.terms.push(old, packed), node)
 
 
-def put(run: Evaluator, target: Place | Box, item: Value, problem: str, node: Node) -> None:
-    """Put an element into a bag; a full one is a fault of the model."""
-    with run.context.commuting("put"):
-        bag, room = bag_add(run.terms, run.rvalue(target, node), item)
-        run.check(room, problem, node)
-        run.write(target, bag, node)
+def put(evaluator: Evaluator, target: Place | Box, item: Value, problem: str, node: Node) -> None:
+    """Add an element to a bag. Overflow is a model error."""
+    with evaluator.context.commuting("put"):
+        bag, has_space = bag_add(evaluator.terms, evaluator.rvalue(target, node), item)
+        evaluator.check(has_space, problem, node)
+        evaluator.write(target, bag, node)
 
 
-def _append(run: Evaluator, receiver: Any, node: Node, item: Any, /) -> Any:
-    of = run.peek(receiver).type
-    packed = pack(run.terms, run.convert(item, of.of, node))
-    push(run, run.changeable(receiver, node), packed, f"a queue of capacity {of.capacity} is full", node)
-    run.note_stored(item, run.changeable(receiver, node))
+def _append(evaluator: Evaluator, receiver: Any, node: Node, item: Any, /) -> Any:
+    queue_type = evaluator.peek(receiver).type
+    packed = pack(evaluator.terms, evaluator.convert(item, queue_type.of, node))
+    push(
+        evaluator,
+        evaluator.changeable(receiver, node),
+        packed,
+        f"a queue of capacity {queue_type.capacity} is full",
+        node,
+    )
+    evaluator.note_stored(item, evaluator.changeable(receiver, node))
     return NONE
 
 
-def _popleft(run: Evaluator, receiver: Any, node: Node) -> Value:
-    terms, target = run.terms, run.changeable(receiver, node)
-    held = run.rvalue(target, node)
-    run.context.look_inside(held)
-    run.check(terms.lt(terms.int(0), terms.length(held.leaf)), "an empty queue has no head", node)
-    head = unpack(terms, held.type.of, terms.item(held.leaf, terms.int(0)))
-    run.update(target, 0, terms.pop, node)
+def _popleft(evaluator: Evaluator, receiver: Any, node: Node) -> Value:
+    terms, target = evaluator.terms, evaluator.changeable(receiver, node)
+    queue = evaluator.rvalue(target, node)
+    evaluator.context.look_inside(queue)
+    evaluator.check(terms.lt(terms.int(0), terms.length(queue.leaf)), "an empty queue has no head", node)
+    head = unpack(terms, queue.type.of, terms.item(queue.leaf, terms.int(0)))
+    evaluator.update(target, 0, terms.pop, node)
     return head
 
 
-def _remove(run: Evaluator, receiver: Any, node: Node, item: Any, /) -> Any:
-    """Take the first of such elements out of a queue."""
-    terms, target, of = run.terms, run.changeable(receiver, node), run.peek(receiver).type
-    packed, queue = pack(terms, run.convert(item, of.of, node)), run.rvalue(target, node).leaf
+def _remove(evaluator: Evaluator, receiver: Any, node: Node, item: Any, /) -> Any:
+    terms, target, queue_type = evaluator.terms, evaluator.changeable(receiver, node), evaluator.peek(receiver).type
+    packed, queue = pack(terms, evaluator.convert(item, queue_type.of, node)), evaluator.rvalue(target, node).leaf
     hits = [
         terms.and_(terms.lt(terms.int(k), terms.length(queue)), terms.eq(terms.item(queue, terms.int(k)), packed))
-        for k in range(of.capacity)
+        for k in range(queue_type.capacity)
     ]
-    run.check(terms.or_(*hits), "the element is not in the queue", node)
+    evaluator.check(terms.or_(*hits), "the element is not in the queue", node)
     first = terms.int(len(hits) - 1)
     for k in range(len(hits) - 2, -1, -1):
         first = terms.ite(hits[k], terms.int(k), first)
-    run.update(target, 0, lambda old: terms.without(old, first), node)
+    evaluator.update(target, 0, lambda old: terms.without(old, first), node)
     return NONE
 
 
-def _clear(run: Evaluator, receiver: Any, node: Node) -> Any:
-    run.write(run.changeable(receiver, node), first_value(run.terms, run.peek(receiver).type), node)
+def _clear(evaluator: Evaluator, receiver: Any, node: Node) -> Any:
+    evaluator.write(
+        evaluator.changeable(receiver, node), first_value(evaluator.terms, evaluator.peek(receiver).type), node
+    )
     return NONE
 
 
-def _add(run: Evaluator, receiver: Any, node: Node, item: Any, /) -> Any:
-    of = run.peek(receiver).type
-    problem = f"a bag of at most {of.most} elements is full"
-    put(run, run.changeable(receiver, node), run.convert(item, of.of, node), problem, node)
-    run.note_stored(item, run.changeable(receiver, node))
+def _add(evaluator: Evaluator, receiver: Any, node: Node, item: Any, /) -> Any:
+    bag_type = evaluator.peek(receiver).type
+    problem = f"a bag of at most {bag_type.most} elements is full"
+    put(evaluator, evaluator.changeable(receiver, node), evaluator.convert(item, bag_type.of, node), problem, node)
+    evaluator.note_stored(item, evaluator.changeable(receiver, node))
     return NONE
 
 
-def _take(run: Evaluator, receiver: Any, node: Node, item: Any, /) -> Any:
-    target, got = run.changeable(receiver, node), run.convert(item, run.peek(receiver).type.of, node)
-    bag, found = bag_remove(run.terms, run.rvalue(target, node), pack(run.terms, got))
-    run.check(found, "the element is not in the bag", node)
-    run.write(target, bag, node)
+def _take(evaluator: Evaluator, receiver: Any, node: Node, item: Any, /) -> Any:
+    target, converted = (
+        evaluator.changeable(receiver, node),
+        evaluator.convert(item, evaluator.peek(receiver).type.of, node),
+    )
+    bag, is_found = bag_remove(evaluator.terms, evaluator.rvalue(target, node), pack(evaluator.terms, converted))
+    evaluator.check(is_found, "the element is not in the bag", node)
+    evaluator.write(target, bag, node)
     return NONE
 
 

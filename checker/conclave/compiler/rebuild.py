@@ -1,4 +1,4 @@
-"""Expressions made once more with other values of the cells."""
+"""Substitution of expressions for cells, with simplification of the result."""
 
 from __future__ import annotations
 
@@ -7,36 +7,35 @@ from collections.abc import Callable, Iterable, Iterator, Mapping
 from conclave.compiler.expr import Expr, Kind, Op, Terms, cell_of, descend
 
 _METHODS = {Op.NOT: "not_", Op.AND: "and_", Op.OR: "or_"}
-"""What makes an operator, where it is not called like it."""
+"""The methods of ``Terms`` whose names differ from the values of their operators."""
 
 
-def rebuilt(terms: Terms, root: Expr, cells: Mapping[int, Expr], known: dict[Expr, Expr]) -> Expr:
-    """An expression with other values of some cells, simplified. known: what was made with these before."""
-    if root not in known:
-        for expr in descend([root], known):
+def rebuilt(terms: Terms, root: Expr, cells: Mapping[int, Expr], cache: dict[Expr, Expr]) -> Expr:
+    """Replace ``cells`` in an expression. ``cache`` holds earlier results for the same substitution."""
+    if root not in cache:
+        for expr in descend([root], cache):
             cell = cell_of(expr)
             if cell is None:
-                known[expr] = made_of(terms, expr, [known[arg] for arg in expr.args])
+                cache[expr] = made_of(terms, expr, [cache[arg] for arg in expr.args])
             else:
-                known[expr] = cells.get(cell, expr)
-    return known[root]
+                cache[expr] = cells.get(cell, expr)
+    return cache[root]
 
 
 def rebuilt_for_each(terms: Terms, root: Expr, cell: int, values: Iterable[Expr]) -> Iterator[Expr]:
-    """An expression with each of some values of a cell, simplified: what depends on the cell is looked for once."""
+    """Substitute each of ``values`` for one cell in turn. The dependent subexpressions are found only once."""
     depends: dict[Expr, None] = {}
     for expr in descend([root]):
         if cell_of(expr) == cell or any(arg in depends for arg in expr.args):
             depends[expr] = None
     for value in values:
-        made: dict[Expr, Expr] = {}
+        replaced: dict[Expr, Expr] = {}
         for expr in depends:
-            made[expr] = made_of(terms, expr, [made.get(arg, arg) for arg in expr.args]) if expr.args else value
-        yield made.get(root, root)
+            replaced[expr] = made_of(terms, expr, [replaced.get(arg, arg) for arg in expr.args]) if expr.args else value
+        yield replaced.get(root, root)
 
 
 def made_of(terms: Terms, expr: Expr, args: list[Expr]) -> Expr:
-    """The operator of an expression, applied to other arguments and simplified."""
     op, data = expr.op, expr.data
     if op is Op.CONST:
         return terms.bool(bool(data)) if expr.kind is Kind.BOOL else terms.int(data)

@@ -1,4 +1,4 @@
-"""One value from many: ``any``, ``all``, ``sum``, ``min``, ``max``, ``next``, ``sorted``, and comprehensions."""
+"""Reductions over iterables: ``any``, ``all``, ``sum``, ``min``, ``max``, ``next``, ``sorted``, comprehensions."""
 
 from __future__ import annotations
 
@@ -33,103 +33,106 @@ from conclave.frontend.core import Reduce
 from conclave.language import types
 
 
-def reduce(run: Evaluator, node: Reduce, frame: Frame) -> Any:
-    """The value of a reduction."""
-    over = run.evaluate(node.over, frame)
+def reduce(evaluator: Evaluator, node: Reduce, frame: Frame) -> Any:
+    iterable = evaluator.evaluate(node.over, frame)
     if node.key is None and node.kind in ("any", "all", "sum", "min", "max", "sorted"):
-        demand_no_map(run, over, node.over)
+        demand_no_map(evaluator, iterable, node.over)
     options = [
-        None if one is None else run.quiet(one, "an argument that", frame)
-        for one in (node.key, node.default, node.reverse)
+        None if option is None else evaluator.quiet(option, "an argument that", frame)
+        for option in (node.key, node.default, node.reverse)
     ]
-    return _KINDS[node.kind](run, node, over, *options)
+    return _KINDS[node.kind](evaluator, node, iterable, *options)
 
 
-def _quantify(run: Evaluator, node: Reduce, over: Any, *_: None) -> Value:
-    terms, is_all = run.terms, node.kind == "all"
-    so_far = [terms.bool(is_all)]
+def _quantify(evaluator: Evaluator, node: Reduce, iterable: Any, *_: None) -> Value:
+    terms, is_all = evaluator.terms, node.kind == "all"
+    result = [terms.bool(is_all)]
 
-    def note(value: Any, present: Expr) -> None:
-        check_condition(run, value, node.over)
-        holds = run.truth(value, node.over)
+    def on_item(value: Any, present: Expr) -> None:
+        check_condition(evaluator, value, node.over)
+        holds = evaluator.truth(value, node.over)
         if is_all:
-            so_far[0] = terms.and_(so_far[0], terms.or_(terms.not_(present), holds))
+            result[0] = terms.and_(result[0], terms.or_(terms.not_(present), holds))
         else:
-            so_far[0] = terms.or_(so_far[0], terms.and_(present, holds))
+            result[0] = terms.or_(result[0], terms.and_(present, holds))
 
-    with scanned(run, over, node.over) as elements:
-        visit(run, elements, node.over, note, lambda: so_far[0] if is_all else terms.not_(so_far[0]), is_all)
-    return truth(so_far[0])
+    with scanned(evaluator, iterable, node.over) as elements:
+        visit(evaluator, elements, node.over, on_item, lambda: result[0] if is_all else terms.not_(result[0]), is_all)
+    return truth(result[0])
 
 
-def _sum(run: Evaluator, node: Reduce, over: Any, key: None, start: Any, reverse: None) -> Any:
-    terms = run.terms
+def _sum(evaluator: Evaluator, node: Reduce, iterable: Any, key: None, start: Any, reverse: None) -> Any:
+    terms = evaluator.terms
     if is_string(start):
-        raise run.refuse("a sum of strings", 'write "".join(...)', node)
+        raise evaluator.refuse("a sum of strings", 'write "".join(...)', node)
     total = [integer(terms.int(0)) if start is None else start]
 
     commutes = True
 
     def add(value: Any, present: Expr) -> None:
         nonlocal commutes
-        commutes &= own_method(run, value, ["__add__", "__radd__"]) is None
-        is_special = is_opaque(value) or own_method(run, value, ["__radd__"])
+        commutes &= own_method(evaluator, value, ["__add__", "__radd__"]) is None
+        is_special = is_opaque(value) or own_method(evaluator, value, ["__radd__"])
         if is_of(total[0], types.IntType) and not is_fraction(value) and not is_special:
-            number = run.where(present, lambda: run.number(value, node.over))
+            number = evaluator.where(present, lambda: evaluator.number(value, node.over))
             if number is not NOTHING:
                 total[0] = integer(terms.add(total[0].leaf, terms.ite(present, number, terms.int(0))))
         else:
-            more = run.where(present, lambda: run.held(binary(run, "+", total[0], value, node), node))
-            total[0] = run.choose(present, more, total[0])
+            new_total = evaluator.where(
+                present, lambda: evaluator.held(binary(evaluator, "+", total[0], value, node), node)
+            )
+            total[0] = evaluator.choose(present, new_total, total[0])
 
-    is_ordered = visit(run, over, node.over, add)
-    demand_order(run, is_ordered or (commutes and isinstance(total[0], Value)), node)
+    is_ordered = visit(evaluator, iterable, node.over, add)
+    demand_order(evaluator, is_ordered or (commutes and isinstance(total[0], Value)), node)
     return total[0]
 
 
-def _extreme(run: Evaluator, node: Reduce, over: Any, key: Any, default: Any, reverse: None) -> Any:
-    value, some = extreme(run, over, key, node.kind == "max", node.over, node)
-    return _or_default(run, node, value, some, default)
+def _extreme(evaluator: Evaluator, node: Reduce, iterable: Any, key: Any, default: Any, reverse: None) -> Any:
+    value, nonempty = extreme(evaluator, iterable, key, node.kind == "max", node.over, node)
+    return _or_default(evaluator, node, value, nonempty, default)
 
 
-def _or_default(run: Evaluator, node: Reduce, value: Any, some: Expr, default: Any) -> Any:
+def _or_default(evaluator: Evaluator, node: Reduce, value: Any, nonempty: Expr, default: Any) -> Any:
     if default is not None:
-        return run.choose(some, value, default) if some is not run.terms.false else default
-    run.check(some, f"{node.kind} of nothing", node)
+        return evaluator.choose(nonempty, value, default) if nonempty is not evaluator.terms.false else default
+    evaluator.check(nonempty, f"{node.kind} of nothing", node)
     return value
 
 
-def _next(run: Evaluator, node: Reduce, over: Any, key: None, default: Any, reverse: None) -> Any:
-    terms = run.terms
-    if not all(is_iterator(case) for case, _ in cases_of(terms, over)):
-        raise run.refuse(f"next of {describe(over)}, which is no iterator", f"write next(iter({node.over.text}))", node)
+def _next(evaluator: Evaluator, node: Reduce, iterable: Any, key: None, default: Any, reverse: None) -> Any:
+    terms = evaluator.terms
+    if not all(is_iterator(case) for case, _ in cases_of(terms, iterable)):
+        raise evaluator.refuse(
+            f"next of {describe(iterable)}, which is no iterator", f"write next(iter({node.over.text}))", node
+        )
     entries: Entries = []
-    some = [terms.false]
+    nonempty = [terms.false]
 
-    def note(value: Any, present: Expr) -> None:
+    def on_item(value: Any, present: Expr) -> None:
         entries.append((value, present))
-        some[0] = terms.or_(some[0], present)
+        nonempty[0] = terms.or_(nonempty[0], present)
 
-    if not visit(run, over, node.over, note, lambda: terms.not_(some[0])) and len(entries) > 1:
-        raise run.refuse(f"{node.text} takes any element of a set", "choose one: min(...) or max(...)", node)
-    found = NOTHING
+    if not visit(evaluator, iterable, node.over, on_item, lambda: terms.not_(nonempty[0])) and len(entries) > 1:
+        raise evaluator.refuse(f"{node.text} takes any element of a set", "choose one: min(...) or max(...)", node)
+    result = NOTHING
     for value, present in reversed(entries):
-        found = run.choose(present, value, found)
-    return _or_default(run, node, found, some[0], default)
+        result = evaluator.choose(present, value, result)
+    return _or_default(evaluator, node, result, nonempty[0], default)
 
 
-def _sorted(run: Evaluator, node: Reduce, over: Any, key: Any, default: None, reverse: Value | None) -> Any:
-    is_reversed = run.terms.false if reverse is None else reverse.leaf
-    return run.box(in_order(run, listed(run, over, node.over), key, is_reversed, node))
+def _sorted(evaluator: Evaluator, node: Reduce, iterable: Any, key: Any, default: None, reverse: Value | None) -> Any:
+    is_reversed = evaluator.terms.false if reverse is None else reverse.leaf
+    return evaluator.box(in_order(evaluator, listed(evaluator, iterable, node.over), key, is_reversed, node))
 
 
-def _tuple(run: Evaluator, node: Reduce, over: Any, *_: None) -> Display:
-    elements = listed(run, over, node.over)
+def _tuple(evaluator: Evaluator, node: Reduce, iterable: Any, *_: None) -> Display:
+    elements = listed(evaluator, iterable, node.over)
     return Display(elements.items, "tuple", elements.there, elements.is_ordered)
 
 
-def _dict(run: Evaluator, node: Reduce, over: Any, *_: None) -> Any:
-    return run.each_object(over, lambda one: run.box(dicts.of_pairs(run, one, node)), node)
+def _dict(evaluator: Evaluator, node: Reduce, iterable: Any, *_: None) -> Any:
+    return evaluator.each_object(iterable, lambda case: evaluator.box(dicts.of_pairs(evaluator, case, node)), node)
 
 
 _KINDS: dict[str, Callable[..., Any]] = {
@@ -141,8 +144,8 @@ _KINDS: dict[str, Callable[..., Any]] = {
     "next": _next,
     "sorted": _sorted,
     "tuple": _tuple,
-    "list": lambda run, node, over, *_: run.box(listed(run, over, node.over)),
-    "set": lambda run, node, over, *_: run.box(sets.of_elements(run, over, node.over)),
-    "frozenset": lambda run, node, over, *_: sets.of_elements(run, over, node.over),
+    "list": lambda evaluator, node, iterable, *_: evaluator.box(listed(evaluator, iterable, node.over)),
+    "set": lambda evaluator, node, iterable, *_: evaluator.box(sets.of_elements(evaluator, iterable, node.over)),
+    "frozenset": lambda evaluator, node, iterable, *_: sets.of_elements(evaluator, iterable, node.over),
     "dict": _dict,
 }

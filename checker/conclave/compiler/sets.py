@@ -1,7 +1,7 @@
-"""Sets: those that rules make, the operators, and the methods.
+"""Symbolic sets: construction, operators and methods.
 
-A set from a variable keeps its type through operators. One that a rule makes is a mask if its elements allow that, and
-otherwise a ``Display``.
+A set from a state variable keeps its declared type through operators. A local set is a bit mask if its elements allow
+that, and otherwise an ``Aggregate``.
 """
 
 from __future__ import annotations
@@ -36,56 +36,57 @@ from conclave.language.data_types import WideSetType
 
 
 def is_typed(value: Any) -> bool:
-    """Whether something is a set from a variable, or computed from one."""
+    """Return whether a value is a set from a state variable, or is computed from one."""
     return is_of(value, types.SetType) and not isinstance(value.type, MadeSet)
 
 
-def _members(run: Evaluator, entries: Entries, node: Node) -> Entries:
+def _members(evaluator: Evaluator, entries: Entries, node: Node) -> Entries:
     for item, _ in entries:
-        demand_hashable(run, item, "in a set", node)
-    demand_one_hash(run, [item for item, _ in entries], node)
-    return [(run.frozen(item, node), there) for item, there in entries]
+        demand_hashable(evaluator, item, "in a set", node)
+    demand_one_hash(evaluator, [item for item, _ in entries], node)
+    return [(evaluator.frozen(item, node), present) for item, present in entries]
 
 
-def written(run: Evaluator, entries: Entries, node: Node) -> Display:
-    """A set that is written out."""
-    return SET.holding(_members(run, entries, node))
+def written(evaluator: Evaluator, entries: Entries, node: Node) -> Display:
+    return SET.holding(_members(evaluator, entries, node))
 
 
-def collected(run: Evaluator, entries: Entries, node: Node) -> Any:
-    """The set of those items that are there."""
-    members = _members(run, entries, node)
+def collected(evaluator: Evaluator, entries: Entries, node: Node) -> Any:
+    """Return the set of the items that are present, as a bit mask if possible."""
+    members = _members(evaluator, entries, node)
     try:
-        return made_set(run.terms, members)
+        return made_set(evaluator.terms, members)
     except Conversion:
         return SET.holding(members)
 
 
-def of_elements(run: Evaluator, collection: Any, node: Node) -> Any:
-    """``set(collection)``."""
-    return collected(run, listed(run, collection, node).entries(run.terms), node)
+def of_elements(evaluator: Evaluator, collection: Any, node: Node) -> Any:
+    return collected(evaluator, listed(evaluator, collection, node).entries(evaluator.terms), node)
 
 
-def combined(run: Evaluator, operator: str, a: Any, b: Any, node: Node) -> Any:
-    """The value of an operator on two sets."""
-    terms = run.terms
+def combined(evaluator: Evaluator, operator: str, a: Any, b: Any, node: Node) -> Any:
+    terms = evaluator.terms
     if operator not in "|&^-":
-        raise run.fails("this operator on sets", "use | & - ^", node)
-    masks = as_masks(run, a, b, node)
+        raise evaluator.fails("this operator on sets", "use | & - ^", node)
+    masks = as_masks(evaluator, a, b, node)
     if masks is None and (is_typed(a) or is_typed(b)):
-        of = a.type if is_typed(a) else b.type
-        x = _inside(run, a, of, node) if operator == "&" else run.convert(a, of, node)
-        masks = x, _inside(run, b, of, node) if operator in "&-" else run.convert(b, of, node)
+        set_type = a.type if is_typed(a) else b.type
+        x = _inside(evaluator, a, set_type, node) if operator == "&" else evaluator.convert(a, set_type, node)
+        masks = x, _inside(evaluator, b, set_type, node) if operator in "&-" else evaluator.convert(b, set_type, node)
     if masks is not None:
         pairs = zip(masks[0].leaves, masks[1].leaves, strict=True)
         return Value(masks[0].type, tuple(_leaf(terms, operator, x, y) for x, y in pairs))
 
-    def kept(one: Any, other: Any, if_in: bool) -> Entries:
-        answers = ((item, there, contains(run, other, item, node)) for item, there in entries_of(run, one))
-        return [(item, terms.and_(there, is_in if if_in else terms.not_(is_in))) for item, there, is_in in answers]
+    def kept(source: Any, tested: Any, if_member: bool) -> Entries:
+        tests = (
+            (item, present, contains(evaluator, tested, item, node)) for item, present in entries_of(evaluator, source)
+        )
+        return [
+            (item, terms.and_(present, is_in if if_member else terms.not_(is_in))) for item, present, is_in in tests
+        ]
 
     if operator == "|":
-        return SET.holding(entries_of(run, a) + entries_of(run, b))
+        return SET.holding(entries_of(evaluator, a) + entries_of(evaluator, b))
     return SET.holding(kept(a, b, operator == "&") + (kept(b, a, False) if operator == "^" else []))
 
 
@@ -99,113 +100,130 @@ def _leaf(terms: Terms, operator: str, x: Expr, y: Expr) -> Expr:
     return {"|": terms.bitor, "&": terms.bitand, "^": terms.bitxor}[operator](x, y)
 
 
-def _inside(run: Evaluator, value: Any, of: types.SetType, node: Node) -> Value:
-    """Those elements of a set that a type has room for."""
-    if isinstance(value, Value) and value.type == of:
+def _inside(evaluator: Evaluator, value: Any, set_type: types.SetType, node: Node) -> Value:
+    """Return the elements of a set that belong to the element type of ``set_type``."""
+    if isinstance(value, Value) and value.type == set_type:
         return value
-    found = first_value(run.terms, of)
-    for item, there in entries_of(run, value):
-        got, fits = _fitting(run, item, of, node)
-        found = with_element(run.terms, found, got, run.terms.and_(there, fits))
-    return found
+    result = first_value(evaluator.terms, set_type)
+    for item, present in entries_of(evaluator, value):
+        converted, fits = _fitting(evaluator, item, set_type, node)
+        result = with_element(evaluator.terms, result, converted, evaluator.terms.and_(present, fits))
+    return result
 
 
-def _fitting(run: Evaluator, item: Any, of: types.SetType, node: Node) -> tuple[Value, Expr]:
-    got, fits = run.fits(item, of.of, node)
-    if got is None and not is_none(item):
-        raise run.refuse(f"{describe(item)} in a set of {of.of}", f"elements are of {of.of}", node)
-    return got or first_value(run.terms, of.of), fits
+def _fitting(evaluator: Evaluator, item: Any, set_type: types.SetType, node: Node) -> tuple[Value, Expr]:
+    converted, fits = evaluator.fits(item, set_type.of, node)
+    if converted is None and not is_none(item):
+        raise evaluator.refuse(f"{describe(item)} in a set of {set_type.of}", f"elements are of {set_type.of}", node)
+    return converted or first_value(evaluator.terms, set_type.of), fits
 
 
-def _add(run: Evaluator, receiver: Any, node: Node, item: Any, /) -> Any:
-    terms, target, held = run.terms, run.changeable(receiver, node), run.peek(receiver)
-    if not is_typed(held):
-        return change(run, receiver, "|", written(run, [(item, terms.true)], node), node)
-    got = run.convert(item, held.type.of, node)
-    with run.context.commuting("|"):
-        if isinstance(held.type, WideSetType):
-            for k, is_it in places_of(terms, got):
-                run.update(target, k, lambda old, is_it=is_it: terms.or_(old, is_it), node)  # type: ignore[misc]
+def _add(evaluator: Evaluator, receiver: Any, node: Node, item: Any, /) -> Any:
+    terms, target, content = evaluator.terms, evaluator.changeable(receiver, node), evaluator.peek(receiver)
+    if not is_typed(content):
+        return change(evaluator, receiver, "|", written(evaluator, [(item, terms.true)], node), node)
+    converted = evaluator.convert(item, content.type.of, node)
+    with evaluator.context.commuting("|"):
+        if isinstance(content.type, WideSetType):
+            for k, matches in places_of(terms, converted):
+                evaluator.update(target, k, lambda old, matches=matches: terms.or_(old, matches), node)  # type: ignore[misc]
         else:
-            bit = terms.bit(place_in_type(terms, got))
-            run.update(target, 0, lambda old: terms.bitor(old, bit), node)
+            bit = terms.bit(place_in_type(terms, converted))
+            evaluator.update(target, 0, lambda old: terms.bitor(old, bit), node)
     return NONE
 
 
-def _discard(run: Evaluator, receiver: Any, node: Node, item: Any, /) -> Any:
-    terms, target, held = run.terms, run.changeable(receiver, node), run.peek(receiver)
-    if not is_typed(held) or isinstance(held.type, WideSetType):
-        return change(run, receiver, "-", written(run, [(sought(run, item, node), terms.true)], node), node)
-    got, fits = _fitting(run, item, held.type, node)
-    bit = terms.ite(fits, terms.bit(place_in_type(terms, got)), terms.int(0))
-    with run.context.commuting("-"):
-        run.update(target, 0, lambda old: terms.bitxor(old, terms.bitand(old, bit)), node)
+def _discard(evaluator: Evaluator, receiver: Any, node: Node, item: Any, /) -> Any:
+    terms, target, content = evaluator.terms, evaluator.changeable(receiver, node), evaluator.peek(receiver)
+    if not is_typed(content) or isinstance(content.type, WideSetType):
+        return change(
+            evaluator, receiver, "-", written(evaluator, [(sought(evaluator, item, node), terms.true)], node), node
+        )
+    converted, fits = _fitting(evaluator, item, content.type, node)
+    bit = terms.ite(fits, terms.bit(place_in_type(terms, converted)), terms.int(0))
+    with evaluator.context.commuting("-"):
+        evaluator.update(target, 0, lambda old: terms.bitxor(old, terms.bitand(old, bit)), node)
     return NONE
 
 
-def change(run: Evaluator, receiver: Any, operator: str, other: Any, node: Node) -> Any:
-    """Change a set in place by an operator."""
-    target = run.changeable(receiver, node)
-    with run.context.commuting(operator):
-        run.write(target, combined(run, operator, run.rvalue(target, node), other, node), node)
+def change(evaluator: Evaluator, receiver: Any, operator: str, operand: Any, node: Node) -> Any:
+    target = evaluator.changeable(receiver, node)
+    with evaluator.context.commuting(operator):
+        evaluator.write(target, combined(evaluator, operator, evaluator.rvalue(target, node), operand, node), node)
     return NONE
 
 
-def _remove(run: Evaluator, receiver: Any, node: Node, item: Any, /) -> Any:
-    run.check(contains(run, run.changeable(receiver, node), item, node), "the element is not in the set", node)
-    return _discard(run, receiver, node, item)
+def _remove(evaluator: Evaluator, receiver: Any, node: Node, item: Any, /) -> Any:
+    evaluator.check(
+        contains(evaluator, evaluator.changeable(receiver, node), item, node), "the element is not in the set", node
+    )
+    return _discard(evaluator, receiver, node, item)
 
 
-def _pop(run: Evaluator, receiver: Any, node: Node) -> Any:
-    elements = listed(run, run.changeable(receiver, node), node)
+def _pop(evaluator: Evaluator, receiver: Any, node: Node) -> Any:
+    elements = listed(evaluator, evaluator.changeable(receiver, node), node)
     if not elements.is_ordered:
-        raise run.refuse(f"{node.text} takes any element of a set", "choose one: x = min(s), then s.remove(x)", node)
-    first = element(run, elements, run.static(0, node), node)
-    _discard(run, receiver, node, first)
+        raise evaluator.refuse(
+            f"{node.text} takes any element of a set", "choose one: x = min(s), then s.remove(x)", node
+        )
+    first = element(evaluator, elements, evaluator.static(0, node), node)
+    _discard(evaluator, receiver, node, first)
     return first
 
 
-def _clear(run: Evaluator, receiver: Any, node: Node) -> Any:
-    held = run.peek(receiver)
-    run.write(run.changeable(receiver, node), first_value(run.terms, held.type) if is_typed(held) else SET, node)
+def _clear(evaluator: Evaluator, receiver: Any, node: Node) -> Any:
+    content = evaluator.peek(receiver)
+    evaluator.write(
+        evaluator.changeable(receiver, node),
+        first_value(evaluator.terms, content.type) if is_typed(content) else SET,
+        node,
+    )
     return NONE
 
 
 def _operation(operator: str) -> Callable[..., Any]:
-    def method(run: Evaluator, receiver: Any, node: Node, *others: Any) -> Any:
-        sets = [of_elements(run, other, node) for other in others]
-        found = reduce(lambda a, b: combined(run, operator, a, b, node), sets, run.rvalue(receiver, node))
-        return result(run, receiver, found)
+    def method(evaluator: Evaluator, receiver: Any, node: Node, *operands: Any) -> Any:
+        sets = [of_elements(evaluator, operand, node) for operand in operands]
+        value = reduce(lambda a, b: combined(evaluator, operator, a, b, node), sets, evaluator.rvalue(receiver, node))
+        return result(evaluator, receiver, value)
 
     return method
 
 
-def result(run: Evaluator, left: Any, found: Any) -> Any:
-    """A set computed from another: what is computed from a ``frozenset`` is one, too."""
-    is_frozen = isinstance(left, (Value, Display)) and not is_typed(found)
-    return found if is_frozen else run.box(found)
+def result(evaluator: Evaluator, left: Any, value: Any) -> Any:
+    """Box a computed set, unless ``left`` is a ``frozenset``, whose results are frozen too."""
+    is_frozen = isinstance(left, (Value, Display)) and not is_typed(value)
+    return value if is_frozen else evaluator.box(value)
 
 
 def _update(operator: str) -> Callable[..., Any]:
-    def method(run: Evaluator, receiver: Any, node: Node, *others: Any) -> Any:
-        for other in [of_elements(run, other, node) for other in others]:
-            run.each_object(receiver, lambda one, other=other: change(run, one, operator, other, node), node)  # type: ignore[misc]
+    def method(evaluator: Evaluator, receiver: Any, node: Node, *operands: Any) -> Any:
+        for operand in [of_elements(evaluator, operand, node) for operand in operands]:
+            evaluator.each_object(
+                receiver,
+                lambda case, operand=operand: change(evaluator, case, operator, operand, node),  # type: ignore[misc]
+                node,
+            )
         return NONE
 
     return method
 
 
-def _issubset(run: Evaluator, receiver: Any, node: Node, other: Any, /) -> Any:
-    return truth(included(run, run.rvalue(receiver, node), of_elements(run, other, node), False, node))
+def _issubset(evaluator: Evaluator, receiver: Any, node: Node, other: Any, /) -> Any:
+    return truth(
+        included(evaluator, evaluator.rvalue(receiver, node), of_elements(evaluator, other, node), False, node)
+    )
 
 
-def _issuperset(run: Evaluator, receiver: Any, node: Node, other: Any, /) -> Any:
-    return truth(included(run, of_elements(run, other, node), run.rvalue(receiver, node), False, node))
+def _issuperset(evaluator: Evaluator, receiver: Any, node: Node, other: Any, /) -> Any:
+    return truth(
+        included(evaluator, of_elements(evaluator, other, node), evaluator.rvalue(receiver, node), False, node)
+    )
 
 
-def _isdisjoint(run: Evaluator, receiver: Any, node: Node, other: Any, /) -> Any:
-    both = combined(run, "&", run.rvalue(receiver, node), of_elements(run, other, node), node)
-    return truth(run.terms.not_(run.truth(both, node)))
+def _isdisjoint(evaluator: Evaluator, receiver: Any, node: Node, other: Any, /) -> Any:
+    common = combined(evaluator, "&", evaluator.rvalue(receiver, node), of_elements(evaluator, other, node), node)
+    return truth(evaluator.terms.not_(evaluator.truth(common, node)))
 
 
 _NAMED = {"intersection": "&", "difference": "-", "symmetric_difference": "^"}

@@ -9,14 +9,14 @@ from conclave.language.negation_normal_form import All, Literal, Normal, Some, T
 
 
 class StateFormulas:
-    """Compiles formulas about one state, and collects the ``predicates`` that they use."""
+    """Compiles state formulas, and collects the ``predicates`` that they use."""
 
     def __init__(self, system: TransitionSystem) -> None:
         self.system, self.terms = system, Terms()
         self.predicates: dict[Atom, Predicate] = {}
 
     def value(self, formula: Normal) -> Expr:
-        """The expression that is true in the states that satisfy a formula."""
+        """Return the expression that is true in the states that satisfy ``formula``."""
         match formula:
             case Literal(Atom() as atom, positive):
                 if atom not in self.predicates:
@@ -31,5 +31,5 @@ class StateFormulas:
 
     @property
     def fault(self) -> Expr:
-        """True in the states in which a predicate that was used so far is a model error."""
+        """The condition that evaluating one of the predicates so far is a model error."""
         return self.terms.or_(*(predicate.fault for predicate in self.predicates.values()))

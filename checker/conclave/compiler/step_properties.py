@@ -1,6 +1,6 @@
-"""A property of steps as a predicate of states: each step that is enabled there is allowed.
+"""Compiles a step property to the state predicate "every enabled step is allowed".
 
-The method of the property is executed once for each step, with what the step leaves in the cells as the state after it.
+The property's method is executed once per rule instance, with the instance's updates as the next state.
 """
 
 from __future__ import annotations
@@ -44,20 +44,20 @@ from conclave.runs.horizon import HORIZONS
 from conclave.runs.step_properties import EveryStep, Refinement
 
 MOST_INITIAL = 100_000
-"""So many initial states are mapped to an abstract model, one by one."""
+"""Limit on the initial states of a refinement, which are mapped to the abstract model one at a time."""
 
 Changes = Mapping[int, Expr]
 
 
 @dataclass(frozen=True)
 class After:
-    """The model, one of its networks or one of their methods, in the state after the step."""
+    """The model, a network or a bound method, evaluated in the next state."""
 
     thing: Any
 
 
 class TwoStates(SymbolicExecution):
-    """Executes a property that has ``self`` for the state before a step, and ``After`` for the one after it."""
+    """Executes a step property, in which ``self`` is the current state and a ``Primed`` is the next state."""
 
     changes: Changes
 
@@ -76,29 +76,29 @@ class TwoStates(SymbolicExecution):
     def apply(self, callee: Any, arguments: Sequence[Any], named: dict[str, Any], node: core.Node) -> Any:
         if not isinstance(callee, After):
             return super().apply(callee, arguments, named, node)
-        plain = [self._settled_in(self.frozen(one, node), node) for one in arguments]
-        keywords = {name: self._settled_in(self.frozen(one, node), node) for name, one in named.items()}
-        return self._afterwards(lambda: self.apply(callee.thing, plain, keywords, node), node)
+        args = [self._settled_in(self.frozen(arg, node), node) for arg in arguments]
+        keyword_values = {name: self._settled_in(self.frozen(arg, node), node) for name, arg in named.items()}
+        return self._afterwards(lambda: self.apply(callee.thing, args, keyword_values, node), node)
 
     def _afterwards(self, compute: Callable[[], Any], node: core.Node) -> Any:
         context = self.context
         before, context.changes = context.changes, dict(self.changes)
         try:
-            found = self.frozen(compute(), node)
+            result = self.frozen(compute(), node)
         finally:
             context.changes = before
-        is_bound = isinstance(found, Method | NetworkReference | SelfReference)
-        return After(found) if is_bound else self._settled_in(found, node)
+        is_bound = isinstance(result, Method | NetworkReference | SelfReference)
+        return After(result) if is_bound else self._settled_in(result, node)
 
-    def _settled_in(self, thing: Any, node: core.Node) -> Any:
-        """Something that passes from one state to the other must not read either of them later."""
-        parts = thing.items if isinstance(thing, Display) else [one for one, _ in getattr(thing, "cases", ())]
+    def _settled_in(self, obj: Any, node: core.Node) -> Any:
+        """Reject an object that would read a state later, after it was passed from one state to the other."""
+        parts = obj.items if isinstance(obj, Display) else [case for case, _ in getattr(obj, "cases", ())]
         for part in parts:
             self._settled_in(part, node)
-        if isinstance(thing, SelfReference | NetworkReference | Method | Closure | Stream | After):
+        if isinstance(obj, SelfReference | NetworkReference | Method | Closure | Stream | After):
             problem = f"{node.text} passes a model, a function or a generator between the two states"
             raise self.refuse(problem, "pass values only: compute a list, or write the comparison here", node)
-        return thing
+        return obj
 
 
 def step_predicate(
@@ -109,29 +109,31 @@ def step_predicate(
     steps: Sequence[Instance],
     compile_model: Callable[[Model], TransitionSystem],
 ) -> Predicate:
-    """The predicate that all steps which are enabled in a state are allowed."""
+    """Return the predicate that every step enabled in a state satisfies the property."""
     terms = cells.terms
-    judge = _Refining(function, model, cells, compile_model) if isinstance(function, Refinement) else None
-    parts = [judge.starts_well()] if judge is not None else []
-    checks: list[Check] = [*judge.checks] if judge is not None else []
+    refinement = _Refining(function, model, cells, compile_model) if isinstance(function, Refinement) else None
+    parts = [refinement.starts_well()] if refinement is not None else []
+    checks: list[Check] = [*refinement.checks] if refinement is not None else []
     log: list[ReachedCall] = []
     for step in steps:
         keep_going()
         changes = step.updates if step.unlowered is None else step.unlowered
-        allowed, own = judge.allows(changes) if judge is not None else _allows(name, function, model, cells, changes)
+        allowed, context = (
+            refinement.allows(changes) if refinement is not None else _allows(name, function, model, cells, changes)
+        )
         taken = terms.and_(step.guard, terms.not_(step.fault))
         parts.append(terms.or_(terms.not_(taken), allowed))
-        checks += [replace(one, path=terms.and_(taken, one.path)) for one in own.checks]
-        log.append(ReachedCall(own.log, taken, terms.true))
-    fault = terms.or_(*(terms.and_(one.path, one.guard, terms.not_(one.holds)) for one in checks))
-    return Predicate(name, terms.and_(*parts), tuple(checks), fault, function, log)
+        checks += [replace(check, path=terms.and_(taken, check.path)) for check in context.checks]
+        log.append(ReachedCall(context.log, taken, terms.true))
+    error = terms.or_(*(terms.and_(check.path, check.guard, terms.not_(check.holds)) for check in checks))
+    return Predicate(name, terms.and_(*parts), tuple(checks), error, function, log)
 
 
 def _allows(name: str, function: EveryStep, model: Model, cells: Cells, changes: Changes) -> tuple[Expr, Context]:
     context = Context(cells, writable=False)
-    run = TwoStates(model, context)
-    run.changes = changes
-    result = execute_function(run, function.method, [SelfReference(), After(SelfReference())], {}, None)
+    evaluator = TwoStates(model, context)
+    evaluator.changes = changes
+    result = execute_function(evaluator, function.method, [SelfReference(), After(SelfReference())], {}, None)
     context.finish()
     if result is NOTHING or context.fault() is cells.terms.true:
         return cells.terms.false, context
@@ -142,7 +144,7 @@ def _allows(name: str, function: EveryStep, model: Model, cells: Cells, changes:
 
 
 class _Refining:
-    """The steps of an abstract model, as conditions on the cells of the one that refines it."""
+    """Expresses the steps of an abstract model as conditions on the cells of the model that refines it."""
 
     def __init__(
         self, refinement: Refinement, model: Model, cells: Cells, compile_model: Callable[[Model], TransitionSystem]
@@ -153,34 +155,38 @@ class _Refining:
         self._abstract = list(self._abstract_steps(compile_model(refinement.abstract)))
 
     def _abstract_steps(self, system: TransitionSystem) -> Iterator[tuple[Expr, list[Expr]]]:
-        """Each with where it is enabled, and what the abstract cells hold after it."""
-        terms, known, start = self._cells.terms, dict[Expr, Expr](), dict(enumerate(self._start))
+        """Yield the enabling condition of each abstract step, and the abstract cells after it."""
+        terms, cache, start = self._cells.terms, dict[Expr, Expr](), dict(enumerate(self._start))
         for step in system.instances:
             keep_going()
             if system.rules[step.rule] not in HORIZONS:
-                guard, fault = (rebuilt(terms, one, start, known) for one in (step.guard, step.fault))
-                after = start | {cell: rebuilt(terms, one, start, known) for cell, one in step.updates.items()}
-                yield terms.and_(guard, terms.not_(fault)), list(after.values())
+                guard, error = (rebuilt(terms, expr, start, cache) for expr in (step.guard, step.fault))
+                after = start | {cell: rebuilt(terms, expr, start, cache) for cell, expr in step.updates.items()}
+                yield terms.and_(guard, terms.not_(error)), list(after.values())
 
     def allows(self, changes: Changes) -> tuple[Expr, Context]:
-        """Whether a step is one of the abstract model or none; and the context that has the checks of the mapping."""
+        """Return the condition that a step stutters or is an abstract step, and the context with the mapping's
+        checks.
+        """
         terms = self._cells.terms
         end, context = self._image(changes)
-        stays = _same(terms, self._start, end)
-        if stays is terms.true:
-            return stays, context
-        return terms.or_(stays, *(terms.and_(on, _same(terms, after, end)) for on, after in self._abstract)), context
+        stutters = _same(terms, self._start, end)
+        if stutters is terms.true:
+            return stutters, context
+        return terms.or_(
+            stutters, *(terms.and_(enabled, _same(terms, after, end)) for enabled, after in self._abstract)
+        ), context
 
     def starts_well(self) -> Expr:
-        """False in the first initial state, if any, that is not mapped to an initial one."""
+        """Return a condition that is false in the first initial state whose image is not initial, if there is one."""
         model, terms = self._model, self._cells.terms
         if count_initial(model) > MOST_INITIAL:
             raise UsageError("a refinement is checked for at most 100 000 initial states: choose smaller parameters")
-        wrong = next(filter(self._starts_badly, model.initial_states()), None)
-        if wrong is None:
+        bad_state = next(filter(self._starts_badly, model.initial_states()), None)
+        if bad_state is None:
             return terms.true
         context = Context(self._cells, writable=False)
-        places = zip(self._cells.places.values(), wrong, strict=True)
+        places = zip(self._cells.places.values(), bad_state, strict=True)
         pairs = [(context.load(place).leaves, constant(terms, place.type, value).leaves) for place, value in places]
         return terms.not_(terms.and_(*(_same(terms, *pair) for pair in pairs)))
 
@@ -188,54 +194,63 @@ class _Refining:
         keep_going()
         try:
             return not self._refinement.may_start(self._model, state)
-        except ModelFault:  # told when the state is replayed
+        except ModelFault:  # reported when the state is replayed
             return True
 
     def _image(self, changes: Changes) -> tuple[list[Expr], Context]:
-        """What the abstract cells hold after some changes."""
+        """Apply the refinement mapping to the state after ``changes``, and return the abstract cells."""
         context, node = Context(self._cells, writable=False), lower(self._refinement.method)
         context.changes = dict(changes)
-        run = SymbolicExecution(self._model, context)
-        result = run.frozen(execute_function(run, self._refinement.method, [SelfReference()], {}, None), node)
-        found = [
-            leaf for of in self._refinement.abstract.variables.values() for leaf in first_value(run.terms, of).leaves
+        evaluator = SymbolicExecution(self._model, context)
+        result = evaluator.frozen(
+            execute_function(evaluator, self._refinement.method, [SelfReference()], {}, None), node
+        )
+        image = [
+            leaf
+            for value_type in self._refinement.abstract.variables.values()
+            for leaf in first_value(evaluator.terms, value_type).leaves
         ]
-        for one, when in result.cases if isinstance(result, Cases) else [(result, run.terms.true)]:
-            leaves = run.where(when, lambda one=one: self._leaves(run, one, node))  # type: ignore[misc]
+        for case, guard in result.cases if isinstance(result, Cases) else [(result, evaluator.terms.true)]:
+            leaves = evaluator.where(guard, lambda case=case: self._leaves(evaluator, case, node))  # type: ignore[misc]
             if leaves is not NOTHING:
-                found = [run.terms.ite(when, new, old) for new, old in zip(leaves, found, strict=True)]
+                image = [evaluator.terms.ite(guard, new, old) for new, old in zip(leaves, image, strict=True)]
         context.finish()
-        return found, context
+        return image, context
 
-    def _leaves(self, run: SymbolicExecution, result: Any, node: core.Node) -> list[Expr]:
+    def _leaves(self, evaluator: SymbolicExecution, result: Any, node: core.Node) -> list[Expr]:
         refinement = self._refinement
         if not isinstance(result, Display) or result.kind != "dict" or result.there is not None:
             raise refinement.no_dict()
         if not all(isinstance(pair.items[0], Static) for pair in result.items):
             raise refinement.no_dict()
-        given = {pair.items[0].value: pair.items[1] for pair in result.items}
-        for name, source in refinement.sources(self._model, given).items():
-            of = refinement.abstract.variables[name]
-            given[name] = self._cells.places[source] if source else first_value(run.terms, of)
+        values = {pair.items[0].value: pair.items[1] for pair in result.items}
+        for name, source in refinement.sources(self._model, values).items():
+            value_type = refinement.abstract.variables[name]
+            values[name] = self._cells.places[source] if source else first_value(evaluator.terms, value_type)
         variables = refinement.abstract.variables.items()
-        return [leaf for name, of in variables for leaf in _converted(run, given[name], of, node)]
+        return [
+            leaf for name, value_type in variables for leaf in _converted(evaluator, values[name], value_type, node)
+        ]
 
 
-def _converted(run: SymbolicExecution, value: Any, of: types.Type, node: core.Node) -> tuple[Expr, ...]:
-    """The leaves of a value as one of a type; a map may be one of other values."""
-    value = run.context.load(value) if isinstance(value, Place) else value
-    held = value.type if isinstance(value, Value) else None
-    if not (isinstance(held, types.MapType) and isinstance(of, types.MapType) and held.keys == of.keys):
-        return run.convert(value, of, node).leaves
-    width = len(held.of.leaves)
-    parts = (Value(held.of, value.leaves[k * width : (k + 1) * width]) for k in range(len(of.keys)))
-    return tuple(leaf for part in parts for leaf in _converted(run, part, of.of, node))
+def _converted(evaluator: SymbolicExecution, value: Any, value_type: types.Type, node: core.Node) -> tuple[Expr, ...]:
+    """Convert a value to a type and return its leaves. Maps are converted element by element."""
+    value = evaluator.context.load(value) if isinstance(value, Place) else value
+    source_type = value.type if isinstance(value, Value) else None
+    if not (
+        isinstance(source_type, types.MapType)
+        and isinstance(value_type, types.MapType)
+        and source_type.keys == value_type.keys
+    ):
+        return evaluator.convert(value, value_type, node).leaves
+    width = len(source_type.of.leaves)
+    parts = (Value(source_type.of, value.leaves[k * width : (k + 1) * width]) for k in range(len(value_type.keys)))
+    return tuple(leaf for part in parts for leaf in _converted(evaluator, part, value_type.of, node))
 
 
-def _same(terms: Terms, one: Sequence[Expr], other: Sequence[Expr]) -> Expr:
-    """Whether two lists of cells hold the same."""
+def _same(terms: Terms, lhs: Sequence[Expr], rhs: Sequence[Expr]) -> Expr:
     same = []
-    for a, b in zip(one, other, strict=True):
+    for a, b in zip(lhs, rhs, strict=True):
         if a is b:
             continue
         if a.kind is not Kind.FIFO:

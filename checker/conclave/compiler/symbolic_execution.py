@@ -1,4 +1,4 @@
-"""Symbolic execution of a model's functions: most only look, and are executed once for all who see the same."""
+"""The concrete evaluator. It memoizes pure calls: most functions only read, and are called with the same values."""
 
 from __future__ import annotations
 
@@ -36,9 +36,9 @@ from conclave.frontend.lowering import lower
 
 @dataclass(frozen=True)
 class Look:
-    """A call that changes nothing: what it read, what it returned, and what must hold for that.
+    """A memoized call without side effects. It is valid while the cells in ``reads`` keep their values.
 
-    is_new: it returned a new object with this value.
+    ``is_new``: the call returned a newly allocated object, whose content is ``value``.
     """
 
     reads: Mapping[int, Expr]
@@ -49,8 +49,6 @@ class Look:
 
 
 class SymbolicExecution(Evaluator):
-    """Executes functions of one model symbolically in a ``Context``."""
-
     def evaluate(self, node: Expression, frame: Frame) -> Any:
         return EXPRESSIONS[type(node)](self, node, frame)
 
@@ -64,72 +62,71 @@ class SymbolicExecution(Evaluator):
         return dispatch(self, "bool", [thing], node, lambda value: truth(self.truth(value, node)))
 
     def call(self, function: Any, arguments: Sequence[Any], named: dict[str, Any], position: Position | None) -> Any:
-        context, known, acting = self.context, self.context.cells.looks, self.context.cells.acting
+        context, cache, impure = self.context, self.context.cells.looks, self.context.cells.acting
         call = function, arguments, named, position
-        if type(function) is Closure or function in acting or self.mistakes is not None:
+        if type(function) is Closure or function in impure or self.mistakes is not None:
             return execute_function(self, *call)
         passed = (*arguments, *named.values())
-        values = [one if type(one) in _PLAIN else self._settled(one) for one in passed]
-        key, is_told = (function, *values, *named), NoneType not in map(type, values)
+        values = [arg if type(arg) in _PLAIN else self._settled(arg) for arg in passed]
+        key, has_key = (function, *values, *named), NoneType not in map(type, values)
         try:
-            look = known.get(key) if is_told else None
-        except TypeError:  # an argument that cannot be told apart
-            is_told = False
-        if not is_told:
+            memo = cache.get(key) if has_key else None
+        except TypeError:  # an unhashable argument
+            has_key = False
+        if not has_key:
             return execute_function(self, *call)
-        if look is None or not context.holds(look.reads):
-            given = values[: len(arguments)], dict(zip(named, values[len(arguments) :], strict=True))
-            look = known[key] = self._look(function, *given, position)
-            if look is None:
-                acting.add(function)
+        if memo is None or not context.holds(memo.reads):
+            by_value = values[: len(arguments)], dict(zip(named, values[len(arguments) :], strict=True))
+            memo = cache[key] = self._look(function, *by_value, position)
+            if memo is None:
+                impure.add(function)
                 return execute_function(self, *call)
-            context.holds(look.reads)  # notes that all this was read
+            context.holds(memo.reads)  # records these reads in the caller's context
         has_objects = any(map(is_not, values, passed))
-        if has_objects and not look.is_new and not _is_simple(look.value):  # it may be a part of an argument
+        if has_objects and not memo.is_new and not _is_simple(memo.value):  # the result may alias a part of an argument
             return execute_function(self, *call)
-        for number in look.reads if context.footprints else ():
+        for number in memo.reads if context.footprints else ():
             context.use(number, READ)
-        for check in look.checks:
+        for check in memo.checks:
             context.check(check.holds, check.problem, check.position, check.path, check.is_assertion)
-        context.log.append(ReachedCall(look.log, context.path, context.enabled))
-        return self.box(look.value) if look.is_new else look.value
+        context.log.append(ReachedCall(memo.log, context.path, context.enabled))
+        return self.box(memo.value) if memo.is_new else memo.value
 
-    def _settled(self, thing: Any) -> Any:
-        """An argument as a value that says all about it; None if there is none."""
+    def _settled(self, obj: Any) -> Any:
+        """Return an immutable value that fully describes an argument, or None."""
         context = self.context
-        if isinstance(thing, Alias):
-            is_fresh = self.aliases.is_live(thing) is self.terms.false and context.load(thing.place) == thing.copy
-            return thing.copy if is_fresh and not context.footprints else None
-        content = context.inside_of(thing) if isinstance(thing, Box) else thing
+        if isinstance(obj, Alias):
+            is_fresh = self.aliases.is_live(obj) is self.terms.false and context.load(obj.place) == obj.copy
+            return obj.copy if is_fresh and not context.footprints else None
+        content = context.inside_of(obj) if isinstance(obj, Box) else obj
         return content if _is_value(content) else None
 
     def _look(self, *call: Any) -> Look | None:
-        """A call, on whatever path it stands; None where it may do more than look."""
+        """Execute a call independently of the path condition. Return None if it may have side effects."""
         context = Context(self.context.cells, writable=False)
         context.changes = dict(self.context.changes)
-        run = self.within(context)
-        run.only_looks = True
+        evaluator = self.within(context)
+        evaluator.only_looks = True
         try:
-            result = execute_function(run, *call)
+            result = execute_function(evaluator, *call)
         except (ModelMistake, Disabled):
             return None
-        objects = [one for one, _ in result.cases] if isinstance(result, Cases) else [result]
-        is_new = bool(objects) and all(isinstance(one, Box) and one.constant is None for one in objects)
-        value = run.rvalue(result, lower(call[0])) if is_new else result
-        is_idle = context.writes == 0 and context.enabled is context.terms.true and not context.horizon
-        return Look(context.reads, value, context.checks, is_new, context.log) if is_idle and _is_value(value) else None
+        objects = [case for case, _ in result.cases] if isinstance(result, Cases) else [result]
+        is_new = bool(objects) and all(isinstance(obj, Box) and obj.constant is None for obj in objects)
+        value = evaluator.rvalue(result, lower(call[0])) if is_new else result
+        is_pure = context.writes == 0 and context.enabled is context.terms.true and not context.horizon
+        return Look(context.reads, value, context.checks, is_new, context.log) if is_pure and _is_value(value) else None
 
 
 _PLAIN = (Value, SelfReference, Static)
 
 
-def _is_value(thing: Any) -> bool:
-    """Whether nothing in something can change."""
-    if isinstance(thing, Display):
-        return thing.missing is None and all(map(_is_value, thing.items))
-    if isinstance(thing, Cases):
-        return all(_is_value(one) for one, _ in thing.cases)
-    return isinstance(thing, _PLAIN)
+def _is_value(obj: Any) -> bool:
+    if isinstance(obj, Display):
+        return obj.missing is None and all(map(_is_value, obj.items))
+    if isinstance(obj, Cases):
+        return all(_is_value(case) for case, _ in obj.cases)
+    return isinstance(obj, _PLAIN)
 
 
 def _is_simple(value: Any) -> bool:

@@ -1,4 +1,4 @@
-"""Values while a model is executed symbolically: an expression per leaf; and what else a name can stand for."""
+"""The values of symbolic execution: typed tuples of expressions, Python objects, and references."""
 
 from __future__ import annotations
 
@@ -28,13 +28,13 @@ from conclave.language.types import FifoLeaf, ScalarLeaf, Type
 
 
 class Value(NamedTuple):
-    """A value of the language: an expression for each leaf of its type."""
+    """A value of a declared type, with one expression for each leaf of the type."""
 
     type: Type
     leaves: tuple[Expr, ...]
 
     def __hash__(self) -> int:
-        return hash(self.leaves)  # that of a type takes long
+        return hash(self.leaves)  # hashing the type is slow
 
     @property
     def leaf(self) -> Expr:
@@ -44,21 +44,21 @@ class Value(NamedTuple):
 
 @dataclass(frozen=True)
 class MadeSet(types.SetType):
-    """The type of a set that a rule makes, ``{j for j in self.Node if ...}``: Python has no order for what is in it."""
+    """The type of a set that a rule builds, as in ``{j for j in self.Node if ...}``. Its order is unspecified."""
 
 
 @dataclass(frozen=True)
 class Static:
-    """Something known while compiling that is no value of the language: a type, a class, a function, None."""
+    """A compile-time constant that has no type in the language: a type, a class, a function, a string, or None."""
 
     value: Any
 
 
 @dataclass(frozen=True, eq=False)
 class Opaque:
-    """A constant of a class whose operations the compiler does not implement: see ``special_methods``.
+    """A constant of a class whose operations the compiler does not implement. See ``special_methods.py``.
 
-    base: the constant as an instance of the built-in class that it derives from; None if there is none.
+    ``base``: the constant as an instance of its built-in base class, or None.
     """
 
     value: Any
@@ -67,12 +67,13 @@ class Opaque:
 
 @dataclass(frozen=True)
 class Display:
-    """A tuple, list, set, dict or record of Python's own, item by item.
+    """A Python tuple, list, set, dict or record held item by item, such as the value of a collection literal.
 
-    there: whether each item is in it; None if all are. The items of a dict are pairs, and no two that are there have
-    the same key. Those of a set may repeat. is_ordered: False if Python may have them in another order. cls: the class
-    of a record or named tuple, ``Counter`` or ``OrderedDict``. missing: what makes the value for a key that a
-    ``defaultdict`` lacks.
+    ``items``: for a dict, pairs, of which the present ones have distinct keys. The items of a set may repeat.
+    ``presence``: for each item, the condition that it is in the collection. None if all are.
+    ``is_ordered``: False if Python may hold the items in another order.
+    ``cls``: the class of a record or named tuple, ``Counter`` or ``OrderedDict``.
+    ``missing``: the factory of a ``defaultdict``.
     """
 
     items: tuple[Any, ...]
@@ -83,15 +84,15 @@ class Display:
     missing: Any = None
 
     def entries(self, terms: Terms) -> list[tuple[Any, Expr]]:
-        """Each item, with whether it is there."""
+        """Return each item with its presence condition."""
         return list(zip(self.items, self.there or [terms.true] * len(self.items), strict=True))
 
     def holding(self, entries: Sequence[tuple[Any, Expr]], is_ordered: bool = True) -> Display:
-        """A collection of this kind with other items."""
-        kept = [(item, there) for item, there in entries if there.high]
-        there = None if all(one.low for _, one in kept) else tuple(one for _, one in kept)
+        """Return a collection of the same kind with other entries, without those that are never present."""
+        kept = [(item, present) for item, present in entries if present.high]
+        presence = None if all(present.low for _, present in kept) else tuple(present for _, present in kept)
         is_ordered = len(kept) < 2 or (is_ordered and self.is_ordered and self.kind != "set")
-        return Display(tuple(item for item, _ in kept), self.kind, there, is_ordered, self.cls, self.missing)
+        return Display(tuple(item for item, _ in kept), self.kind, presence, is_ordered, self.cls, self.missing)
 
 
 LIST, SET, DICT = Display((), "list"), Display((), "set"), Display((), "dict")
@@ -99,24 +100,26 @@ LIST, SET, DICT = Display((), "list"), Display((), "set"), Display((), "dict")
 
 @dataclass(frozen=True)
 class Cases:
-    """One of several things that have no common type, each with the condition under which it is the one."""
+    """A guarded union: values without a common type, each with the condition under which it is the actual value."""
 
     cases: tuple[tuple[Any, Expr], ...]
 
 
 NOTHING = Cases(())
-"""The result of what always goes wrong. Nobody gets to use it, so it fits anywhere."""
+"""The bottom value: the result of a computation that always fails. It is never used, so it fits any type."""
 
 
 BOXES = count()
-"""Numbers boxes in the order in which they are made."""
+"""Numbers the boxes in allocation order."""
 
 
 @dataclass(frozen=True, eq=False)
 class Box:
-    """A list, set, dict or record that may change, and is no part of the state. ``Context.inside_of`` has its content.
+    """A mutable list, set, dict or record on the heap, outside the state. ``Context.load_box`` reads its content.
 
-    born: the path on which it was made. constant: what it is called if it belongs to the class or to its file.
+    ``first``: the content at allocation.
+    ``allocated_on``: the path condition at allocation.
+    ``constant``: its name, if it is a class attribute or a global.
     """
 
     first: Any
@@ -126,9 +129,11 @@ class Box:
 
 
 class Place(NamedTuple):
-    """A part of a variable: for each value of ``selector`` (None: one only) a row with the cells of its leaves.
+    """An lvalue: a state variable or a part of one.
 
-    ``optional``: it exists only where some optional value holds something. ``depth``: inside of how many others.
+    ``rows``: the cells of its leaves, for each value of ``selector``. Without a selector there is one row.
+    ``optional``: it exists only if an enclosing optional value is not None.
+    ``depth``: the number of enclosing places.
     """
 
     type: Type
@@ -138,18 +143,21 @@ class Place(NamedTuple):
     optional: bool = False
     depth: int = 0
 
-    def part(self, of: Type, start: int, text: str) -> Place:
-        """The part of type ``of`` whose leaves begin at leaf ``start``."""
-        end = start + len(of.leaves)
-        return Place(of, self.selector, tuple(row[start:end] for row in self.rows), text, self.optional, self.depth + 1)
+    def part(self, value_type: Type, start: int, text: str) -> Place:
+        """Return the part of the given type whose leaves begin at index ``start``."""
+        end = start + len(value_type.leaves)
+        return Place(
+            value_type, self.selector, tuple(row[start:end] for row in self.rows), text, self.optional, self.depth + 1
+        )
 
 
 @dataclass(eq=False, repr=False)
 class Alias:
-    """A part of the state as a local name holds it: see ``aliases``.
+    """A local variable's reference to a part of the state. See ``aliases.py``.
 
-    copy: what it held when it was read. since: how many changes the step had made by then. whole: the alias that it
-    was read from.
+    ``copy``: its value when it was read.
+    ``since``: the length of ``Context.history`` at that time.
+    ``parent``: the alias that it was selected from.
     """
 
     place: Place
@@ -159,27 +167,26 @@ class Alias:
 
     @property
     def type(self) -> Type:
-        """The type of what it stands for."""
         return self.place.type
 
 
 @dataclass(eq=False, repr=False)
 class Frame:
-    """The local names of a function or generator that is being executed, and the frame around it, if any."""
+    """The local variables of a running function or generator, and its lexically enclosing frame."""
 
     function: core.Function
     names: dict[str, Any]
     start: Expr
-    """The path on which the statement at hand has begun."""
+    """The path condition at the start of the current statement."""
     around: Frame | None = None
     is_generator: bool = False
     is_captured: bool = False
-    """Whether a function or generator may read the names later."""
+    """Whether a closure or generator may read the variables later."""
 
 
 @dataclass(eq=False, repr=False)
 class Closure:
-    """An inner function, with the frame around it."""
+    """An inner function with its defining frame."""
 
     function: core.Function
     around: Frame
@@ -188,27 +195,28 @@ class Closure:
 
 @dataclass(eq=False, repr=False)
 class Stream:
-    """Elements that are computed as they are asked for: a generator, or a view such as ``d.items()``.
+    """A lazy iterable: a generator, or a view such as ``d.items()``.
 
-    produce: takes what ``iteration.visit`` takes after the collection, and returns what that returns. is_view: it can
-    be gone through again. is_ordered: as far as is known before.
+    ``produce``: ``iteration.visit`` for this iterable, called as ``produce(on_item, wants_more, is_all)``.
+    ``is_ordered``: whether its order is guaranteed, as far as is known before iterating.
+    ``is_view``: whether it can be iterated more than once.
     """
 
     produce: Callable[..., bool]
     is_ordered: bool = True
     is_view: bool = False
     used: list[Expr] = field(default_factory=list)
-    """The paths on which it has been gone through."""
+    """The path conditions under which it has been iterated."""
 
 
 @dataclass(frozen=True)
 class Text:
-    """A string that is only good for printing."""
+    """A string whose content is not tracked. It can only be printed."""
 
 
 @dataclass(frozen=True)
 class SelfReference:
-    """The model itself: ``self``, or the first parameter of a property. ``after``: the class before ``super()``."""
+    """The model: ``self``, or the first parameter of a property. For ``super()``, lookup starts after ``after``."""
 
     after: type | None = None
 
@@ -222,7 +230,7 @@ class NetworkReference:
 
 @dataclass(frozen=True)
 class Clash:
-    """What a local name stands for whose value cannot be told: nobody may ask for it."""
+    """The value of a local variable that must not be read. Reading it raises ``problem`` as a mistake."""
 
     problem: str
     remedy: str
@@ -230,19 +238,19 @@ class Clash:
 
 @dataclass(frozen=True)
 class Method:
-    """Something to be called: a function of the model or its module, or an operation of a variable."""
+    """A bound method: a user ``function`` with its receiver or, if that is None, a built-in operation."""
 
     name: str
     receiver: Any
     function: Callable[..., Any] | None = None
 
 
-def constant(terms: Terms, of: Type, plain: Any) -> Value:
-    """A plain value of the type as a compiled value."""
-    if type(of) is types.IntType:  # as most are
-        return Value(of, (terms.int(int(plain)),))
+def constant(terms: Terms, value_type: Type, plain: Any) -> Value:
+    """Return a Python value of the given type as a symbolic constant."""
+    if type(value_type) is types.IntType:  # fast path
+        return Value(value_type, (terms.int(int(plain)),))
     leaves = []
-    for leaf, number in zip(of.leaves, of.split(plain), strict=True):
+    for leaf, number in zip(value_type.leaves, value_type.split(plain), strict=True):
         if isinstance(leaf, FifoLeaf):
             queue = terms.fifo_empty(leaf.bits, leaf.capacity)
             for element in number:
@@ -250,40 +258,40 @@ def constant(terms: Terms, of: Type, plain: Any) -> Value:
             leaves.append(queue)
         else:
             leaves.append(terms.int(number))
-    if isinstance(of, types.BoolType):
-        return Value(of, (terms.bool(bool(plain)),))
-    return Value(of, tuple(typed_leaves(terms, of, leaves)))
+    if isinstance(value_type, types.BoolType):
+        return Value(value_type, (terms.bool(bool(plain)),))
+    return Value(value_type, tuple(typed_leaves(terms, value_type, leaves)))
 
 
-def bool_leaves(of: Type) -> tuple[bool, ...]:
-    """For each leaf of the type, whether it is a truth value."""
-    if isinstance(of, types.BoolType):
+def bool_leaves(value_type: Type) -> tuple[bool, ...]:
+    """Return, for each leaf of the type, whether it is Boolean."""
+    if isinstance(value_type, types.BoolType):
         return (True,)
-    if isinstance(of, types.RecordType):
-        return tuple(flag for part in of.types for flag in bool_leaves(part))
-    if isinstance(of, types.MapType):
-        return bool_leaves(of.of) * len(of.keys)
-    if isinstance(of, types.OptionalType) and not of.is_scalar:
-        return (True, *bool_leaves(of.of))
-    return (isinstance(of, WideSetType),) * len(of.leaves)
+    if isinstance(value_type, types.RecordType):
+        return tuple(flag for part in value_type.types for flag in bool_leaves(part))
+    if isinstance(value_type, types.MapType):
+        return bool_leaves(value_type.of) * len(value_type.keys)
+    if isinstance(value_type, types.OptionalType) and not value_type.is_scalar:
+        return (True, *bool_leaves(value_type.of))
+    return (isinstance(value_type, WideSetType),) * len(value_type.leaves)
 
 
-def typed_leaves(terms: Terms, of: Type, leaves: Sequence[Expr]) -> list[Expr]:
-    """Leaves given as numbers, those of truth values as such."""
-    return [terms.truth(leaf) if flag else leaf for leaf, flag in zip(leaves, bool_leaves(of), strict=True)]
+def typed_leaves(terms: Terms, value_type: Type, leaves: Sequence[Expr]) -> list[Expr]:
+    """Convert those integer leaves to Booleans that the type declares as such."""
+    return [terms.truth(leaf) if flag else leaf for leaf, flag in zip(leaves, bool_leaves(value_type), strict=True)]
 
 
 def from_plain(terms: Terms, value: Any) -> Any:
-    """What a Python object met while compiling stands for: a value of the language, an ``Opaque`` or a ``Static``."""
+    """Return a Python object as a ``Value``, an ``Aggregate``, an ``Opaque`` or a ``Static``."""
     cls: Any = type(value)
     if cls is int:
         return integer(terms.int(value))
     if cls is bool:
         return truth(terms.bool(value))
     if isinstance(value, Enum):
-        of = _members(cls)
-        if has_distinct_members(cls) and any(value is member for member in of.members):
-            return Value(of, (terms.int(of.index(value)),))
+        enum = _members(cls)
+        if has_distinct_members(cls) and any(value is member for member in enum.members):
+            return Value(enum, (terms.int(enum.index(value)),))
     elif is_record_class(cls):
         if beyond_fields(cls) is None and getattr(value, "__dict__", {}).keys() <= set(field_names(cls)):
             return instance(cls, tuple(from_plain(terms, getattr(value, name)) for name in field_names(cls)))
@@ -297,7 +305,7 @@ def from_plain(terms: Terms, value: Any) -> Any:
 
 
 def _as_built_in(terms: Terms, value: Any) -> Any:
-    """An object as an instance of the built-in class that it derives from, without a call of any of its own methods."""
+    """Return an object as an instance of its built-in base class, without calling its custom methods."""
     base: Any = next((base for base in BUILT_IN if isinstance(value, base)), None)
     if base is None:
         return None
@@ -313,12 +321,11 @@ def _as_built_in(terms: Terms, value: Any) -> Any:
 
 @lru_cache(maxsize=1024)
 def has_distinct_members(cls: Any) -> bool:
-    """Whether no two members of an enum are equal, which its own ``__eq__`` may make them."""
+    """Return whether the members of an enum are pairwise unequal, which a custom ``__eq__`` may break."""
     return "__eq__" not in own_attributes(cls) or not any(a == b for a, b in combinations(cls, 2))
 
 
 def instance(cls: type, fields: tuple[Any, ...]) -> Display:
-    """An instance of a dataclass, of a named tuple or of ``tuple``."""
     return Display(fields, "tuple" if issubclass(cls, tuple) else "record", cls=None if cls is tuple else cls)
 
 
@@ -329,105 +336,103 @@ _numbers = lru_cache(maxsize=4096)(types.IntType)
 
 
 def integer(expr: Expr) -> Value:
-    """A number with the bounds of its expression."""
     return Value(_numbers(expr.low, expr.high), (expr,))
 
 
 def truth(expr: Expr) -> Value:
-    """A truth value."""
     return Value(_BOOL, (expr,))
 
 
-def scalar_index(terms: Terms, of: Type, leaf: Expr) -> Expr:
-    """The place, from 0, of a scalar in the order of its type."""
+def scalar_index(terms: Terms, value_type: Type, leaf: Expr) -> Expr:
+    """Return the zero-based ordinal of a scalar in its type."""
     number = terms.number(leaf)
-    return terms.sub(number, terms.int(of.low)) if isinstance(of, types.IntType) else number
+    return terms.sub(number, terms.int(value_type.low)) if isinstance(value_type, types.IntType) else number
 
 
 def place_in_type(terms: Terms, value: Value) -> Expr:
-    """The place, from 0, of a value in the order of its type, whose values are numbered."""
-    of = value.type
-    if isinstance(of, UnionType):
-        place, before = terms.int(0), 0
-        for one, is_it in variants_of(terms, value):
-            place = terms.ite(is_it, terms.add(place_in_type(terms, one), terms.int(before)), place)
-            before += one.type.size
-        return place
-    if isinstance(of, types.RecordType):
-        place = terms.int(0)
-        for k, part in enumerate(of.types):
-            place = terms.add(terms.mul(place, terms.int(part.size)), place_in_type(terms, field_of(value, k)))
-        return place
-    if isinstance(of, types.OptionalType) and not of.is_scalar:
+    """Return the zero-based ordinal of a value in its type, which must be enumerable."""
+    value_type = value.type
+    if isinstance(value_type, UnionType):
+        ordinal, before = terms.int(0), 0
+        for variant, matches in variants_of(terms, value):
+            ordinal = terms.ite(matches, terms.add(place_in_type(terms, variant), terms.int(before)), ordinal)
+            before += variant.type.size
+        return ordinal
+    if isinstance(value_type, types.RecordType):
+        ordinal = terms.int(0)
+        for k, part in enumerate(value_type.types):
+            ordinal = terms.add(terms.mul(ordinal, terms.int(part.size)), place_in_type(terms, field_of(value, k)))
+        return ordinal
+    if isinstance(value_type, types.OptionalType) and not value_type.is_scalar:
         inner, present = unwrap(terms, value)
         return terms.ite(present, terms.add(place_in_type(terms, inner), terms.int(1)), terms.int(0))
-    return scalar_index(terms, of, value.leaf)
+    return scalar_index(terms, value_type, value.leaf)
 
 
-def from_index(terms: Terms, of: Type, index: Expr) -> Expr:
-    """The leaf of the scalar at a place in the order of its type: the inverse of ``scalar_index``."""
-    if isinstance(of, types.BoolType):
+def from_index(terms: Terms, value_type: Type, index: Expr) -> Expr:
+    """The inverse of ``scalar_index``."""
+    if isinstance(value_type, types.BoolType):
         return terms.truth(index)
-    return terms.add(index, terms.int(of.low)) if isinstance(of, types.IntType) else index
+    return terms.add(index, terms.int(value_type.low)) if isinstance(value_type, types.IntType) else index
 
 
 def unwrap(terms: Terms, value: Value) -> tuple[Value, Expr]:
-    """What an optional value holds (anything where it is None), and whether it holds something."""
-    of = value.type
-    assert isinstance(of, types.OptionalType)
-    if not of.is_scalar:
-        return Value(of.of, value.leaves[1:]), value.leaves[0]
+    """Return the payload of an optional value (unspecified for None), and the condition that it is not None."""
+    value_type = value.type
+    assert isinstance(value_type, types.OptionalType)
+    if not value_type.is_scalar:
+        return Value(value_type.of, value.leaves[1:]), value.leaves[0]
     present = terms.not_(terms.eq(value.leaf, terms.int(0)))
-    index = terms.narrow(terms.sub(value.leaf, terms.int(1)), 0, max(value.leaf.high, of.of.size) - 1)
-    return Value(of.of, (from_index(terms, of.of, index),)), present
+    index = terms.narrow(terms.sub(value.leaf, terms.int(1)), 0, max(value.leaf.high, value_type.of.size) - 1)
+    return Value(value_type.of, (from_index(terms, value_type.of, index),)), present
 
 
 def field_of(value: Value, k: int) -> Value:
-    """Field number ``k`` of a record."""
-    of = value.type
-    assert isinstance(of, types.RecordType)
-    return Value(of.types[k], value.leaves[of.starts[k] : of.starts[k + 1]])
+    value_type = value.type
+    assert isinstance(value_type, types.RecordType)
+    return Value(value_type.types[k], value.leaves[value_type.starts[k] : value_type.starts[k + 1]])
 
 
 def variants_of(terms: Terms, value: Value) -> list[tuple[Value, Expr]]:
-    """A value of a union as one of each of its classes, with whether it is of that class."""
-    of = value.type
-    assert isinstance(of, UnionType)
-    found = []
-    for k, (variant, places) in enumerate(zip(of.variants, of.places, strict=True)):
-        parts = (field_of(value, place) for place in places)
+    """Return a union value as each of its variants, with the condition that it is that variant."""
+    value_type = value.type
+    assert isinstance(value_type, UnionType)
+    variants = []
+    for k, (variant, places) in enumerate(zip(value_type.variants, value_type.places, strict=True)):
+        parts = (field_of(value, index) for index in places)
         inner = (
-            one if one.type == own else unwrap(terms, one)[0] for one, own in zip(parts, variant.types, strict=True)
+            part if part.type == field_type else unwrap(terms, part)[0]
+            for part, field_type in zip(parts, variant.types, strict=True)
         )
-        leaves = tuple(leaf for one in inner for leaf in one.leaves)
-        found.append((Value(variant, leaves), terms.eq(value.leaf, terms.int(k))))
-    return found
+        leaves = tuple(leaf for part in inner for leaf in part.leaves)
+        variants.append((Value(variant, leaves), terms.eq(value.leaf, terms.int(k))))
+    return variants
 
 
-def is_instance_type(of: Type) -> bool:
-    """Whether rules see the values of a type as instances that never change, or None."""
-    inner = of.of if isinstance(of, types.OptionalType) else of
+def is_instance_type(value_type: Type) -> bool:
+    """Return whether rules see the values of a type as immutable instances, or None."""
+    inner = value_type.of if isinstance(value_type, types.OptionalType) else value_type
     return isinstance(inner, UnionType) or (isinstance(inner, ClassType) and inner.is_frozen)
 
 
 def opened(terms: Terms, value: Value) -> Any:
-    """A value whose type is a class or a union of classes as the instance that it is; any other as it is."""
-    of = value.type
-    if isinstance(of, ClassType):
-        return instance(of.cls, tuple(seen(terms, field_of(value, k)) for k in range(len(of.types))))
-    if isinstance(of, UnionType):
-        cases = [(opened(terms, one), is_it) for one, is_it in variants_of(terms, value)]
-    elif is_instance_type(of):
+    """Return a value of a class or union type as an ``Aggregate`` or ``Cases``. Other values are unchanged."""
+    value_type = value.type
+    if isinstance(value_type, ClassType):
+        return instance(value_type.cls, tuple(seen(terms, field_of(value, k)) for k in range(len(value_type.types))))
+    if isinstance(value_type, UnionType):
+        cases = [(opened(terms, case), matches) for case, matches in variants_of(terms, value)]
+    elif is_instance_type(value_type):
         inner, present = unwrap(terms, value)
-        inside = cases_of(terms, opened(terms, inner))
-        cases = [(NONE, terms.not_(present)), *((one, terms.and_(present, is_it)) for one, is_it in inside)]
+        inner_cases = cases_of(terms, opened(terms, inner))
+        cases = [(NONE, terms.not_(present)), *((case, terms.and_(present, matches)) for case, matches in inner_cases)]
     else:
         return value
     return one_of(cases)
 
 
 def seen(terms: Terms, value: Value) -> Any:
-    """A value as rules see it."""
+    """Return a value as rules see it: immutable instances are expanded by ``to_instance``."""
     return opened(terms, value) if isinstance(value.type, _COMPOUND) and is_instance_type(value.type) else value
 
 
@@ -435,67 +440,61 @@ _COMPOUND = (types.RecordType, types.OptionalType)
 
 
 def cases_of(terms: Terms, value: Any) -> Sequence[tuple[Any, Expr]]:
-    """All that something may be, each with the condition for that."""
+    """Return the guarded cases of a value. Anything but ``Cases`` has exactly one."""
     return value.cases if isinstance(value, Cases) else [(value, terms.true)]
 
 
 def one_of(cases: Sequence[tuple[Any, Expr]]) -> Any:
-    """The inverse of ``cases_of``."""
+    """The inverse of ``cases_of``. Impossible cases are dropped."""
     possible = tuple(case for case in cases if case[1].high)
     return possible[0][0] if len(possible) == 1 else Cases(possible)
 
 
-def first_value(terms: Terms, of: Type) -> Value:
-    """The first value of a type."""
-    return constant(terms, of, of.first)
+def first_value(terms: Terms, value_type: Type) -> Value:
+    return constant(terms, value_type, value_type.first)
 
 
 def is_set(value: Any) -> bool:
-    """Whether ``value`` is a set, of a variable or made by a rule."""
     return isinstance(value.type, types.SetType) if isinstance(value, Value) else is_set_display(value)
 
 
 def is_set_display(value: Any) -> bool:
-    """Whether ``value`` is a set written out."""
     return isinstance(value, Display) and value.kind == "set"
 
 
 def is_sequence(value: Any) -> bool:
-    """Whether ``value`` is a tuple, a list or a queue."""
+    """Return whether ``value`` is a tuple, a list or a queue."""
     if isinstance(value, Value):
         return isinstance(value.type, types.FifoType)
     return isinstance(value, Display) and value.kind in ("tuple", "list")
 
 
 def is_dict(value: Any) -> bool:
-    """Whether ``value`` is a dict of Python's own."""
     return isinstance(value, Display) and value.kind == "dict"
 
 
 def is_opaque(value: Any) -> bool:
-    """Whether ``value`` is an ``Opaque``, at least in some of its cases."""
     return type(value) is Opaque or (type(value) is Cases and any(is_opaque(case) for case, _ in value.cases))
 
 
 def is_iterator(value: Any) -> bool:
-    """Whether ``value`` is a generator or another iterator, at least in some of its cases."""
+    """Return whether any case of ``value`` is a generator or another iterator."""
     if type(value) is Cases:
         return any(is_iterator(case) for case, _ in value.cases)
     return type(value) is Stream and not value.is_view
 
 
-def is_of(value: Any, kind: Any) -> bool:
-    """Whether something is a value or a part of the state whose type is of some class."""
-    return isinstance(value, (Value, Place, Alias)) and isinstance(value.type, kind)
+def is_of(value: Any, type_class: Any) -> bool:
+    """Return whether ``value`` is a ``Value``, ``Place`` or ``Alias`` whose type is an instance of ``type_class``."""
+    return isinstance(value, (Value, Place, Alias)) and isinstance(value.type, type_class)
 
 
 def is_none(value: Any) -> bool:
-    """Whether ``value`` is the literal None."""
     return isinstance(value, Static) and value.value is None
 
 
 def describe(value: Any) -> str:
-    """What ``value`` is, in the words of a message."""
+    """Describe a value for an error message."""
     if isinstance(value, Value):
         is_literal = isinstance(value.type, types.IntType) and value.type.size == 1
         return str(value.type.first) if is_literal else f"a value of {value.type}"
@@ -510,7 +509,7 @@ def describe(value: Any) -> str:
     if isinstance(value, Box):
         return describe(value.first)
     if isinstance(value, Cases):
-        return " or ".join(list(dict.fromkeys(describe(one) for one, _ in value.cases))[:4]) or "nothing"
+        return " or ".join(list(dict.fromkeys(describe(case) for case, _ in value.cases))[:4]) or "nothing"
     if isinstance(value, Closure | Stream | Text):
         return {Closure: "a function", Stream: "an iterator", Text: "a formatted string"}[type(value)]
     if isinstance(value, Static) and isinstance(value.value, str):
@@ -531,7 +530,6 @@ def describe(value: Any) -> str:
 
 
 def leaf_expr(terms: Terms, leaf: ScalarLeaf, is_bool: bool, number: int) -> Expr:
-    """The expression that reads a scalar cell."""
     if is_bool:
         return terms.cell(number, 0, 1, Kind.BOOL)
     return terms.cell(number, leaf.low, leaf.high, Kind.INT)

@@ -1,4 +1,4 @@
-"""``look_up`` in a live table as an expression."""
+"""Compiles ``look_up`` in a live table to an expression."""
 
 from __future__ import annotations
 
@@ -8,14 +8,14 @@ from conclave.compiler.expr import Expr
 from conclave.language.tables import NOT_ASKED, Table
 
 
-def looked_up(context: Context, table: Table, key: Expr, place: int, position: Position | None) -> Expr:
-    """The field at ``place`` of the row of a key."""
+def looked_up(context: Context, table: Table, key: Expr, field: int, position: Position | None) -> Expr:
+    """Return field number ``field`` of the row for ``key``."""
     terms = context.terms
     if not table.is_total:
-        # Machine code also evaluates what nobody uses, such as the head of an empty link. Python must not see that.
+        # Machine code also evaluates unused keys, such as the head of an empty link. Python must not see them.
         key = terms.ite(terms.and_(context.enabled, context.path), key, terms.int(NOT_ASKED))
-    column, at = table.places[place]
+    column, shift = table.places[field]
     word = terms.entry(column, key)
     if not table.is_total:
         context.check(terms.truth(word), table.failure, position)
-    return terms.extract(word, at, table.widths[place])
+    return terms.extract(word, shift, table.widths[field])

@@ -1,4 +1,4 @@
-"""What the rules by which time passes do with timers; see ``language/timers.py``."""
+"""The timer operations of the rules that advance time. See ``language/timers.py``."""
 
 from __future__ import annotations
 
@@ -9,33 +9,33 @@ from conclave.compiler.evaluator import Evaluator
 from conclave.compiler.symbolic_values import NONE, Static, Value, truth
 
 
-def timers_run(run: Evaluator, arguments: Sequence[Any]) -> Value:
-    """Whether any timer runs, or any that follows a clock."""
-    terms, current = run.terms, run.context.current
-    return truth(terms.or_(*(terms.lt(terms.int(0), current(cell)) for cell in _cells(run, arguments))))
+def timers_run(evaluator: Evaluator, arguments: Sequence[Any]) -> Value:
+    """Return the condition that some timer is running, optionally among the timers of one clock."""
+    terms, current = evaluator.terms, evaluator.context.current
+    return truth(terms.or_(*(terms.lt(terms.int(0), current(cell)) for cell in _cells(evaluator, arguments))))
 
 
-def count_down(run: Evaluator, arguments: Sequence[Any]) -> Static:
-    """Every timer that runs goes down by one, or every one that follows a clock."""
-    terms, context = run.terms, run.context
-    for cell in _cells(run, arguments):
-        left = context.current(cell)
-        less = terms.narrow(terms.sub(left, terms.int(1)), 0, left.high)
-        context.put(cell, terms.ite(terms.lt(terms.int(0), left), less, left))
+def count_down(evaluator: Evaluator, arguments: Sequence[Any]) -> Static:
+    """Decrement every running timer, optionally only the timers of one clock."""
+    terms, context = evaluator.terms, evaluator.context
+    for cell in _cells(evaluator, arguments):
+        remaining = context.current(cell)
+        decremented = terms.narrow(terms.sub(remaining, terms.int(1)), 0, remaining.high)
+        context.put(cell, terms.ite(terms.lt(terms.int(0), remaining), decremented, remaining))
     return NONE
 
 
-def _cells(run: Evaluator, arguments: Sequence[Any]) -> list[int]:
-    """The cells of the timers that a call is about: of all, or of those that follow a clock."""
+def _cells(evaluator: Evaluator, arguments: Sequence[Any]) -> list[int]:
+    """Return the cells of all timers, or of the timers that follow the clock in ``arguments``."""
     clocks = [_known(argument) for argument in arguments[1:]]
-    places = run.context.cells.places
+    places = evaluator.context.cells.places
     return [
         places[timer.variable].rows[0][timer.leaf]
-        for timer in run.model._timers
+        for timer in evaluator.model._timers
         if not clocks or timer.clock == clocks[0]
     ]
 
 
 def _known(value: Any) -> Any:
-    """The node that a value is; rules say which by a parameter or a loop, so that it is known."""
+    """Return the node that a value denotes. It is a constant, since it comes from a rule parameter or a loop."""
     return value.type.join((value.leaf.data,)) if isinstance(value, Value) else value.value

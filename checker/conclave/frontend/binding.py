@@ -1,4 +1,4 @@
-"""Arguments bound to the parameters of a function, as Python does it."""
+"""Binds call arguments to the parameters of a function, by Python's rules."""
 
 from __future__ import annotations
 
@@ -14,36 +14,41 @@ from conclave.language.model import nearest
 def bind(
     function: Function,
     arguments: Sequence[Any],
-    named: Mapping[str, Any],
+    keywords: Mapping[str, Any],
     position: Position | None,
     default: Callable[[str], Any],
     collect: Callable[[Sequence[Any]], Any] = tuple,
 ) -> dict[str, Any]:
-    """A value for each parameter; raises ``ModelMistake`` where the arguments do not fit.
+    """Return the value of each parameter. Raise ``ModelMistake`` if the arguments do not fit.
 
-    default: the value of a parameter that is left out. collect: makes the value of ``*rest``.
+    ``default``: returns the value of an omitted parameter.
+    ``collect``: builds the value of ``*rest``.
     """
     names = function.parameters
-    found = dict(zip(names[: function.positional], arguments, strict=False))
-    if len(found) == len(names) == len(arguments) and not named and function.rest is None:
-        return found
+    bound = dict(zip(names[: function.positional], arguments, strict=False))
+    if len(bound) == len(names) == len(arguments) and not keywords and function.rest is None:
+        return bound
     remedy, position = "give each parameter one value", position or function.position
-    shown = f"{function.name}({', '.join(names)})"
-    for name, value in named.items():
-        if name in found or name not in names[function.unnamed :]:
-            raise ModelMistake(f"{shown} has no parameter {name}{nearest(name, names)} left to give", remedy, position)
-        found[name] = value
+    signature = f"{function.name}({', '.join(names)})"
+    for name, value in keywords.items():
+        if name in bound or name not in names[function.unnamed :]:
+            raise ModelMistake(
+                f"{signature} has no parameter {name}{nearest(name, names)} left to give", remedy, position
+            )
+        bound[name] = value
     extra = arguments[function.positional :]
-    if (extra and function.rest is None) or any(name not in found and name not in function.optional for name in names):
-        count = len(arguments) + len(named)
-        problem = f"a call with {plural(count, 'argument')} of {shown}, which takes {len(names)}"
+    if (extra and function.rest is None) or any(name not in bound and name not in function.optional for name in names):
+        count = len(arguments) + len(keywords)
+        problem = f"a call with {plural(count, 'argument')} of {signature}, which takes {len(names)}"
         raise ModelMistake(problem + (" (self is one of them)" if names[:1] == ("self",) else ""), remedy, position)
-    found |= {name: default(name) for name in names if name not in found}
-    return found if function.rest is None else found | {function.rest: collect(extra)}
+    bound |= {name: default(name) for name in names if name not in bound}
+    return bound if function.rest is None else bound | {function.rest: collect(extra)}
 
 
 def default_of(function: Function, name: str) -> Any:
-    """The Python object that is the default of a parameter of a function that is no inner one."""
+    """Return the default value of a parameter. The function must not be an inner function."""
     python = function.source.function
-    plain = zip(reversed(function.parameters[: function.positional]), reversed(python.__defaults__ or ()), strict=False)
-    return (dict(plain) | (python.__kwdefaults__ or {}))[name]
+    positional = zip(
+        reversed(function.parameters[: function.positional]), reversed(python.__defaults__ or ()), strict=False
+    )
+    return (dict(positional) | (python.__kwdefaults__ or {}))[name]

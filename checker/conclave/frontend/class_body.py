@@ -1,4 +1,4 @@
-"""Mistakes in the body of a model's class: names defined twice, and methods that nothing calls."""
+"""Lints the body of a model class for names defined twice and methods that are never called."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from conclave.language.model import Model
 
 
 def defined_twice(cls: type) -> Iterator[ModelMistake]:
-    """Names that the body of a class gives a meaning to twice: the second one hides the first."""
+    """Yield a mistake for each definition that shadows an earlier one in the same class body."""
     body, file = body_of(cls)
     seen: dict[str, int] = {}
     for node in body:
@@ -35,7 +35,7 @@ def defined_twice(cls: type) -> Iterator[ModelMistake]:
 
 
 def never_called(model: type[Model]) -> Iterator[ModelMistake]:
-    """Methods that return nothing, as rules do, but are none."""
+    """Yield a mistake for each unused method that returns nothing, and so probably lacks a rule decorator."""
     for node, file in _loose(model):
         if not any(isinstance(inner, ast.Return) and inner.value for inner in ast.walk(node)):
             yield ModelMistake(
@@ -46,7 +46,7 @@ def never_called(model: type[Model]) -> Iterator[ModelMistake]:
 
 
 def never_asked(model: type[Model]) -> dict[str, str]:
-    """Methods that look like properties, but are none, each with what to do about it."""
+    """Return the unused methods that look like properties, each with a remedy."""
     return {
         node.name.replace("_", " "): "nothing calls it; write @invariant above it if it is to hold"
         for node, _ in _loose(model)
@@ -55,7 +55,7 @@ def never_asked(model: type[Model]) -> dict[str, str]:
 
 
 def _returns_truth(node: ast.FunctionDef) -> bool:
-    """Whether a method returns truth values, as far as one sees that."""
+    """Return whether a method's annotation or syntax shows that it returns a Boolean."""
     if node.returns is not None:
         return ast.unparse(node.returns) == "bool"
     values = [inner.value for inner in ast.walk(node) if isinstance(inner, ast.Return)]
@@ -68,10 +68,10 @@ def _returns_truth(node: ast.FunctionDef) -> bool:
 
 
 def _loose(model: type[Model]) -> Iterator[tuple[ast.FunctionDef, str]]:
-    """Methods without a decorator that override nothing, and whose names occur nowhere else, with their file.
+    """Yield each undecorated method that overrides nothing and is mentioned nowhere, with its file.
 
-    Only those in the module of the model: a base elsewhere may be there for others. What the file of the module says
-    counts, too, for a mutant that lacks a call: that is for properties to notice.
+    Only the model's own module is searched, since a base class elsewhere may serve other models. Mentions in the
+    module's file also count: if a mutant lacks a call, a property should detect that, not this lint.
     """
     bodies = [(cls, *body_of(cls)) for cls in model.__mro__ if cls not in Model.__mro__]
     files = {file for _, _, file in bodies} | {getattr(sys.modules.get(model.__module__), "__file__", None) or ""}
@@ -85,5 +85,5 @@ def _loose(model: type[Model]) -> Iterator[tuple[ast.FunctionDef, str]]:
 
 
 def _is_accessor(decorator: ast.expr) -> bool:
-    """Whether a decorator adds to what the name means already: ``@x.setter``, ``@overload``."""
+    """Return whether a decorator extends an existing definition, like ``@x.setter`` or ``@overload``."""
     return isinstance(decorator, ast.Attribute) or (isinstance(decorator, ast.Name) and decorator.id == "overload")

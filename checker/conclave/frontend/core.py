@@ -1,7 +1,7 @@
-"""The core language: what the Python of a model is lowered to, and all that back ends read.
+"""The core language: the intermediate representation that a model's Python is lowered to.
 
-The parts of a node are evaluated in the order of its fields, unless its docstring says otherwise. A *condition* is an
-expression whose value is ``True`` or ``False``: lowering puts ``Truth`` wherever Python tests a value.
+The children of a node are evaluated in the order of its fields, unless its docstring says otherwise. A *condition* is
+an expression whose value is ``True`` or ``False``. Lowering inserts ``Truth`` wherever Python tests a value.
 """
 
 from __future__ import annotations
@@ -22,18 +22,17 @@ Reduction = Literal["any", "all", "sum", "min", "max", "next", "sorted", "tuple"
 
 @dataclass(eq=False, repr=False)
 class Node:
-    """A piece of a function. ``at``: what the user wrote for it, and where."""
+    """A node of the core language. ``at`` is the source syntax that it was lowered from."""
 
     at: Origin
 
     @property
     def position(self) -> Position:
-        """Its place in the user's file."""
         return self.at.position
 
     @property
     def text(self) -> str:
-        """The user's Python, for messages."""
+        """The source text, for messages."""
         return self.at.text
 
     def __repr__(self) -> str:
@@ -56,28 +55,28 @@ Block = tuple[Statement, ...]
 
 @dataclass(eq=False, repr=False)
 class Constant(Expression):
-    """None, a truth value, a number or a string."""
+    """None, a Boolean, a number or a string."""
 
     value: Any
 
 
 @dataclass(eq=False, repr=False)
 class Local(Expression):
-    """A name that this function binds, or a function or generator around it. Those that lowering makes begin with %."""
+    """A variable of this function or of an enclosing scope. The names of temporaries begin with ``%``."""
 
     name: str
 
 
 @dataclass(eq=False, repr=False)
 class Outer(Expression):
-    """A name of the module, of a closure or of Python itself: see ``Function.outer``."""
+    """A global, a built-in, or a variable of a Python closure. See ``Function.outer``."""
 
     name: str
 
 
 @dataclass(eq=False, repr=False)
 class Super(Expression):
-    """The model ``of``, as the classes after ``after`` in its method resolution order see it."""
+    """``super()``: the model, with attribute lookup starting after the class ``after`` in its MRO."""
 
     of: Local
     after: type
@@ -111,14 +110,14 @@ class Slice(Expression):
 
 @dataclass(eq=False, repr=False)
 class Spread(Expression):
-    """``*value``: its elements, among the items of a ``Display`` or the arguments of a ``Call``."""
+    """``*value`` in a ``CollectionLiteral`` or in the arguments of a ``Call``."""
 
     value: Expression
 
 
 @dataclass(eq=False, repr=False)
 class Display(Expression):
-    """A collection written out. The items of a dict are pairs of key and value."""
+    """A tuple, list, set or dict literal. The items of a dict are (key, value) pairs."""
 
     kind: Collection
     items: tuple[Expression, ...]
@@ -126,16 +125,12 @@ class Display(Expression):
 
 @dataclass(eq=False, repr=False)
 class Unary(Expression):
-    """An operator on one number."""
-
     operator: Literal["-", "+", "~"]
     operand: Expression
 
 
 @dataclass(eq=False, repr=False)
 class Binary(Expression):
-    """An operator on two values."""
-
     operator: Operator
     left: Expression
     right: Expression
@@ -143,13 +138,13 @@ class Binary(Expression):
 
 @dataclass(eq=False, repr=False)
 class Compare(Expression):
-    """A condition on two values; ``!=``, ``not in`` and ``is not`` are ``Not`` of one."""
+    """A comparison. ``!=``, ``not in`` and ``is not`` are lowered to ``Not`` of a comparison."""
 
     relation: Relation
     left: Expression
     right: Expression
     is_negated: bool = False
-    """Whether this is the ``==`` under the ``Not`` that ``!=`` becomes. A class may define ``!=`` differently."""
+    """Whether this ``==`` was lowered from ``!=``, which a class may define separately."""
 
 
 @dataclass(eq=False, repr=False)
@@ -161,16 +156,16 @@ class Truth(Expression):
 
 @dataclass(eq=False, repr=False)
 class Not(Expression):
-    """The opposite of a condition."""
+    """The negation of a condition."""
 
     condition: Expression
 
 
 @dataclass(eq=False, repr=False)
 class Junction(Expression):
-    """``and`` or ``or``: the first operand that decides, or else the last; those after it are not evaluated.
+    """Short-circuiting ``and`` or ``or``. Its value is the first operand that decides, or else the last.
 
-    is_condition: all operands are conditions. Otherwise they are any values, and the result is one of them.
+    ``is_condition``: all operands are conditions, and so is the result.
     """
 
     is_and: bool
@@ -180,7 +175,7 @@ class Junction(Expression):
 
 @dataclass(eq=False, repr=False)
 class Conditional(Expression):
-    """One of two values; the other is not evaluated."""
+    """``then if condition else otherwise``. Only the selected side is evaluated."""
 
     condition: Expression
     then: Expression
@@ -189,7 +184,7 @@ class Conditional(Expression):
 
 @dataclass(eq=False, repr=False)
 class Let(Expression):
-    """Assign ``value`` to a local name of the function, then evaluate ``result``."""
+    """Assigns ``value`` to a local variable of the function, then evaluates ``result``."""
 
     name: str
     value: Expression
@@ -198,7 +193,7 @@ class Let(Expression):
 
 @dataclass(eq=False, repr=False)
 class Lambda(Expression):
-    """An inner function. Its defaults are evaluated here; it reads the names around it when it is called."""
+    """An inner function. Defaults are evaluated at its definition, and free variables when it is called."""
 
     function: Function
     defaults: tuple[tuple[str, Expression], ...]
@@ -206,7 +201,7 @@ class Lambda(Expression):
 
 @dataclass(eq=False, repr=False)
 class Call(Expression):
-    """A call of something that only the model can tell, such as a method: see ``binding.bind``."""
+    """A call whose callee is resolved only with the model at hand, such as a method. See ``binding.bind``."""
 
     callee: Expression
     arguments: tuple[Expression, ...]
@@ -215,7 +210,7 @@ class Call(Expression):
 
 @dataclass(eq=False, repr=False)
 class Builtin(Expression):
-    """A function of Python or of the language, with an argument for each parameter: see ``library.BUILTINS``."""
+    """A call of a built-in function, with one argument per parameter. See ``library.BUILTINS``."""
 
     name: str
     arguments: tuple[Expression, ...]
@@ -232,9 +227,9 @@ class Clause(Node):
 
 @dataclass(eq=False, repr=False)
 class Generator(Expression):
-    """Elements that are computed as they are asked for. The targets of its clauses are names of its own.
+    """A lazy generator expression. The targets of its clauses have their own scope.
 
-    What the first clause is over is evaluated at once, outside of these names.
+    The iterable of the first clause is evaluated immediately, outside that scope.
     """
 
     clauses: tuple[Clause, ...]
@@ -243,10 +238,11 @@ class Generator(Expression):
 
 @dataclass(eq=False, repr=False)
 class Reduce(Expression):
-    """One value from the elements of ``over``, as by Python's function of that name; ``max(a, b)`` is over a tuple.
+    """Reduces an iterable with the Python function named ``kind``. ``max(a, b)`` reduces a tuple.
 
-    key: a function of one element (min, max, sorted). default: the value for no elements (min, max, next), or where the
-    sum starts. reverse: a condition (sorted).
+    ``key``: the key function of min, max or sorted.
+    ``default``: the result of min, max or next for an empty iterable, or the start of a sum.
+    ``reverse``: a condition, for sorted.
     """
 
     kind: Reduction
@@ -258,14 +254,14 @@ class Reduce(Expression):
 
 @dataclass(eq=False, repr=False)
 class Refused(Expression):
-    """Python that the language does not have. A back end that gets here raises the mistake."""
+    """Unsupported Python. A back end that reaches this node raises ``mistake``."""
 
     mistake: ModelMistake
 
 
 @dataclass(eq=False, repr=False)
 class Unpack(Node):
-    """Targets for the elements of a value. The one at ``star`` gets a list of those that are left over."""
+    """The targets of an unpacking assignment. The target at index ``star`` gets a list of the remaining elements."""
 
     targets: tuple[Target, ...]
     star: int | None
@@ -279,7 +275,7 @@ Target = Local | Attribute | Index | Slice | Unpack | Refused
 
 @dataclass(eq=False, repr=False)
 class Assign(Statement):
-    """``target = value``. A name that is not among the function's own is one of a function around it."""
+    """``target = value``. A name that is not local to the function belongs to an enclosing function."""
 
     value: Expression
     target: Target
@@ -287,7 +283,7 @@ class Assign(Statement):
 
 @dataclass(eq=False, repr=False)
 class Update(Statement):
-    """``target += value`` and the like. The parts of the target are evaluated once; lists and sets change in place."""
+    """An augmented assignment. The target's operands are evaluated once, and lists and sets change in place."""
 
     target: Target
     operator: Operator
@@ -296,22 +292,18 @@ class Update(Statement):
 
 @dataclass(eq=False, repr=False)
 class Delete(Statement):
-    """``del target``."""
-
     target: Index | Slice
 
 
 @dataclass(eq=False, repr=False)
 class Evaluate(Statement):
-    """An expression whose value is dropped."""
+    """An expression statement."""
 
     value: Expression
 
 
 @dataclass(eq=False, repr=False)
 class If(Statement):
-    """One of two blocks."""
-
     condition: Expression
     then: Block
     otherwise: Block
@@ -319,7 +311,7 @@ class If(Statement):
 
 @dataclass(eq=False, repr=False)
 class For(Statement):
-    """``body`` for each element; then ``otherwise``, unless a ``Break`` has ended the loop."""
+    """A ``for`` loop. ``otherwise`` is its ``else`` block, which a ``Break`` skips."""
 
     over: Expression
     target: Target
@@ -329,7 +321,7 @@ class For(Statement):
 
 @dataclass(eq=False, repr=False)
 class While(Statement):
-    """As ``For``, while a condition holds. To begin a turn after ``MOST_WHILE_TURNS`` is a model error."""
+    """A ``while`` loop. Starting more than ``MAX_WHILE_ITERATIONS`` iterations is a model error."""
 
     condition: Expression
     body: Block
@@ -342,24 +334,24 @@ TOO_MANY_TURNS = f"a while loop takes more than {MOST_WHILE_TURNS} turns"
 
 @dataclass(eq=False, repr=False)
 class Break(Statement):
-    """End the innermost loop."""
+    """Exits the innermost loop."""
 
 
 @dataclass(eq=False, repr=False)
 class Continue(Statement):
-    """End the turn of the innermost loop."""
+    """Skips to the next iteration of the innermost loop."""
 
 
 @dataclass(eq=False, repr=False)
 class Return(Statement):
-    """End the function. One that gets to the end of its body returns None."""
+    """A ``return`` statement. A function that reaches the end of its body returns None."""
 
     value: Expression
 
 
 @dataclass(eq=False, repr=False)
 class Assert(Statement):
-    """A model error where the condition is false, unless a guard disables the step, be it a later one."""
+    """A model error if the condition is false, unless an earlier or later guard disables the step."""
 
     condition: Expression
 
@@ -378,8 +370,11 @@ class Fail(Statement):
 class Function(Node):
     """A function in the core language.
 
-    parameters: the first ``positional`` may be given by position, and all but the first ``unnamed`` by name.
-    rest: the name of ``*rest``. optional: the parameters that have defaults. source: of the outermost function.
+    ``positional``: the number of leading parameters that can be passed by position.
+    ``unnamed``: the number of leading parameters that are positional-only.
+    ``rest``: the name of ``*rest``.
+    ``optional``: the parameters that have defaults.
+    ``source``: the source of the outermost function.
     """
 
     name: str
@@ -393,47 +388,47 @@ class Function(Node):
     source: FunctionSource
 
     def outer(self, name: str) -> Any:
-        """What an ``Outer`` name stands for; raises ``KeyError`` where it stands for nothing."""
+        """Return the value of an ``Outer`` name. Raise ``KeyError`` if it is undefined."""
         return self.source.outer(name)
 
     @cached_property
     def nodes(self) -> tuple[Node, ...]:
-        """All nodes of the body, those of inner functions included."""
+        """All nodes of the body, including those of inner functions."""
         return tuple(walk(*self.body))
 
     @cached_property
     def refusals(self) -> tuple[ModelMistake, ...]:
-        """All that the language does not have in this function."""
+        """The mistakes for all unsupported constructs in this function."""
         return tuple(node.mistake for node in self.nodes if isinstance(node, Refused))
 
 
 def walk(*roots: Node) -> Iterator[Node]:
-    """The nodes and all below them, each before its parts."""
-    waiting: list[Any] = list(reversed(roots))
-    while waiting:
-        node = waiting.pop()
+    """Yield the nodes and their descendants in preorder."""
+    stack: list[Any] = list(reversed(roots))
+    while stack:
+        node = stack.pop()
         if type(node) is tuple:
-            waiting.extend(reversed(node))
+            stack.extend(reversed(node))
         elif isinstance(node, Node):
             yield node
-            waiting.extend([node.body] if isinstance(node, Function) else reversed(vars(node).values()))
+            stack.extend([node.body] if isinstance(node, Function) else reversed(vars(node).values()))
 
 
 def assigned(*roots: Node) -> set[str]:
-    """The local names that some nodes may give a value."""
+    """Return the local variables that the nodes may assign."""
     targets = [node.target for node in walk(*roots) if isinstance(node, Assign | Update | For)]
-    found = {node.name for node in walk(*roots) if isinstance(node, Let)}
+    names = {node.name for node in walk(*roots) if isinstance(node, Let)}
     while targets:
         target = targets.pop()
         if isinstance(target, Unpack):
             targets.extend(target.targets)
         elif isinstance(target, Local):
-            found.add(target.name)
-    return found
+            names.add(target.name)
+    return names
 
 
 def is_condition(node: Expression) -> bool:
-    """Whether the form of an expression shows that it is a condition."""
+    """Return whether an expression is syntactically a condition."""
     if isinstance(node, Junction):
         return node.is_condition
     if isinstance(node, Let):
@@ -444,7 +439,7 @@ def is_condition(node: Expression) -> bool:
 
 
 def tested(node: Expression) -> Expression:
-    """The condition that Python takes an expression for."""
+    """Return the condition that tests the truth value of an expression."""
     if is_condition(node):
         return node
     if isinstance(node, Junction):

@@ -1,4 +1,4 @@
-"""Calls of functions that the language does not have, and what to write in their place."""
+"""Mistakes for calls of unsupported functions, with advice on what to write instead."""
 
 from __future__ import annotations
 
@@ -19,11 +19,11 @@ _REMEDIES = {
 
 
 class ForeignCall(ModelMistake):
-    """Such a call. It does no harm in a branch that the parameters switch off."""
+    """A call of an unsupported function. It is harmless in a branch that the parameters disable."""
 
 
 def foreign_call(function: Any, name: str, node: Node) -> ModelMistake:
-    """A call of something that is neither the author's nor in the library. name: what the author calls it."""
+    """Return the mistake for calling ``function``, which the source refers to as ``name``."""
     module = getattr(function, "__module__", None) or ""
     remedy = _REMEDIES.get(name.rpartition(".")[2], "write out what you need as a method or a function of your own")
     if module == "random" or name.startswith("random.") or ".random." in name:

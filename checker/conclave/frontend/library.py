@@ -1,4 +1,4 @@
-"""The functions of Python and of the language that a model may call, each lowered with its arguments bound."""
+"""Lowers calls of the built-in and standard-library functions that a model may use."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ BUILTINS = {
     "range": "start, stop, step",
     "isinstance": "value, classes",
     "type": "value",
-    "match_argument": "value, class, place",  # the field that a class pattern has at a place
+    "match_argument": "value, class, place",  # the field for a positional subpattern of a class pattern
     "is_sequence": "value",  # whether a sequence pattern may match it
     "iter": "collection",
     "enumerate": "collection, start",
@@ -44,10 +44,10 @@ BUILTINS = {
     "replace": "record, dict of fields",
     "counter": "collection",
     "defaultdict": "value of a missing key as a function",
-    "text": "tuple of the values in it, their formats as for str.format",  # a string that is only good for printing
+    "text": "tuple of the values in it, their formats as for str.format",  # a string that can only be printed
     "print": "tuple of the values that are printed",  # prints nothing
 }
-"""The names of ``core.Builtin``, with their arguments."""
+"""The names of ``core.Builtin`` nodes, with their arguments."""
 
 _COMPUTED = (pow, round, float, str, repr, bin, ord, chr)
 LOG_LEVELS = ("debug", "info", "warning", "error", "exception", "critical", "log")
@@ -62,14 +62,13 @@ _OPERATORS: dict[Any, core.Operator] = {
 
 
 def is_computed(function: Any) -> bool:
-    """Whether a function makes a number or a string of others, so that Python can compute it for all arguments."""
+    """Return whether a function maps numbers or strings to numbers or strings, so the compiler can tabulate it."""
     is_math = inspect.isbuiltin(function) and function.__module__ == "math"
-    return is_math or any(function is one for one in _COMPUTED)
+    return is_math or any(function is candidate for candidate in _COMPUTED)
 
 
 def is_logging(function: Any) -> bool:
-    """Whether a function writes a line to a log."""
-    logging = sys.modules.get("logging")  # whoever logs has imported it
+    logging = sys.modules.get("logging")  # a model that logs has imported it
     if logging is None or getattr(function, "__name__", None) not in LOG_LEVELS:
         return False
     is_method = isinstance(getattr(function, "__self__", None), logging.Logger | logging.LoggerAdapter)
@@ -77,28 +76,28 @@ def is_logging(function: Any) -> bool:
 
 
 def lowered_call(function: Any, call: Call, scope: core.Function) -> Expression | None:
-    """A call of ``function`` in the core language; None if the library does not have that function."""
-    forms = _Forms(call, scope)
+    """Lower a call of ``function``. Return None if the library does not include it."""
+    builder = _Forms(call, scope)
     if function is print or is_logging(function):
-        return forms.builtin("print", forms.tuple_of(*call.arguments, *(value for _, value in call.keywords)))
+        return builder.builtin("print", builder.tuple_of(*call.arguments, *(value for _, value in call.keywords)))
     if not (inspect.isroutine(function) or isinstance(function, type)) or function not in _FORMS:
         return None
-    form, named = _FORMS[function], dict(call.keywords)
+    lowering, keywords = _FORMS[function], dict(call.keywords)
     try:
-        _signature(form).bind(forms, *call.arguments, **named)
+        _signature(lowering).bind(builder, *call.arguments, **keywords)
     except TypeError as problem:
-        return forms.refuse(f"{call.callee.text}(...): {problem}", "give it the arguments that it takes in Python")
-    spread = any(isinstance(one, core.Spread) for one in call.arguments)
-    if spread and not form.__code__.co_flags & inspect.CO_VARARGS:
-        return forms.refuse(f"* in a call of {call.callee.text}", "write the arguments one by one")
-    return form(forms, *call.arguments, **named)
+        return builder.refuse(f"{call.callee.text}(...): {problem}", "give it the arguments that it takes in Python")
+    spread = any(isinstance(arg, core.Spread) for arg in call.arguments)
+    if spread and not lowering.__code__.co_flags & inspect.CO_VARARGS:
+        return builder.refuse(f"* in a call of {call.callee.text}", "write the arguments one by one")
+    return lowering(builder, *call.arguments, **keywords)
 
 
 _signature = functools.cache(inspect.signature)
 
 
 class _Forms:
-    """What calls become. Each method has the signature of its function in Python."""
+    """Builds core nodes for one call. A method named after a Python function has that function's signature."""
 
     def __init__(self, call: Call, scope: core.Function) -> None:
         self.call, self.at, self.scope = call, call.at, scope
@@ -107,26 +106,28 @@ class _Forms:
         return core.Refused(self.at, ModelMistake(problem, remedy, self.at.position))
 
     def builtin(self, name: str, *arguments: Expression | int | None) -> Expression:
-        given = (one if isinstance(one, Expression) else Constant(self.at, one) for one in arguments)
-        return Builtin(self.at, name, tuple(given))
+        nodes = (arg if isinstance(arg, Expression) else Constant(self.at, arg) for arg in arguments)
+        return Builtin(self.at, name, tuple(nodes))
 
     def tuple_of(self, *items: Expression) -> Expression:
         return core.Display(self.at, "tuple", items)
 
     def function(self, result: Callable[..., Expression], count: int = 1) -> Expression:
-        """A function of so many parameters."""
+        """Return a lambda with ``count`` parameters, whose body is built by ``result``."""
         names = tuple(f"%{k}" for k in range(count))
         body = (core.Return(self.at, result(*(Local(self.at, name) for name in names))),)
         source = self.scope.source
-        made = core.Function(self.at, "<lambda>", names, count, 0, None, frozenset(), frozenset(names), body, source)
-        return core.Lambda(self.at, made, ())
+        function = core.Function(
+            self.at, "<lambda>", names, count, 0, None, frozenset(), frozenset(names), body, source
+        )
+        return core.Lambda(self.at, function, ())
 
     def key(self, key: Expression | None) -> Expression | None:
         return None if isinstance(key, Constant) and key.value is None else key
 
     def each(self, over: Expression, element: Callable[[Local], Expression]) -> Generator:
-        one = Local(self.at, "%each")
-        return Generator(self.at, (core.Clause(self.at, one, over, ()),), element(one))
+        item = Local(self.at, "%each")
+        return Generator(self.at, (core.Clause(self.at, item, over, ()),), element(item))
 
     def sum(self, over: Expression, /, start: Expression | None = None) -> Expression:
         return Reduce(self.at, "sum", over, default=start)
@@ -154,20 +155,20 @@ class _Forms:
     ) -> Expression:
         return Reduce(self.at, "sorted", over, self.key(key), reverse=reverse and tested(reverse))
 
-    def dict(self, over: Expression | None = None, /, **named: Expression) -> Expression:
-        if over is not None and not named:
+    def dict(self, over: Expression | None = None, /, **keywords: Expression) -> Expression:
+        if over is not None and not keywords:
             return Reduce(self.at, "dict", over)
         first = () if over is None else (core.Spread(self.at, Reduce(self.at, "dict", over)),)
-        pairs = (self.tuple_of(Constant(self.at, name), value) for name, value in named.items())
+        pairs = (self.tuple_of(Constant(self.at, name), value) for name, value in keywords.items())
         return core.Display(self.at, "dict", (*first, *pairs))
 
     def temporary(self) -> Local:
         return Local(self.at, f"%{self.at.position.line}:{self.at.position.column}")
 
     def fromkeys(self, keys: Expression, value: Expression | None = None, /) -> Expression:
-        held = self.temporary()
-        pairs = self.each(keys, lambda key: self.tuple_of(key, held))
-        return core.Let(self.at, held.name, value or Constant(self.at, None), Reduce(self.at, "dict", pairs))
+        temporary = self.temporary()
+        pairs = self.each(keys, lambda key: self.tuple_of(key, temporary))
+        return core.Let(self.at, temporary.name, value or Constant(self.at, None), Reduce(self.at, "dict", pairs))
 
     def range(self, first: Expression, stop: Expression | None = None, step: Expression | None = None, /) -> Expression:
         return self.builtin("range", 0, first, 1) if stop is None else self.builtin("range", first, stop, step or 1)
@@ -186,16 +187,18 @@ class _Forms:
         clauses = core.Clause(self.at, outer, iterables, ()), core.Clause(self.at, inner, outer, ())
         return Generator(self.at, clauses, inner)
 
-    def map(self, function: Expression, over: Expression, /, *others: Expression) -> Expression:
-        held, rows = self.temporary(), self.zip(over, *others) if others else over
-        calls = self.each(rows, lambda one: Call(self.at, held, (core.Spread(self.at, one) if others else one,), ()))
-        return core.Let(self.at, held.name, function, calls)
+    def map(self, function: Expression, over: Expression, /, *more_iterables: Expression) -> Expression:
+        temporary, rows = self.temporary(), self.zip(over, *more_iterables) if more_iterables else over
+        calls = self.each(
+            rows, lambda item: Call(self.at, temporary, (core.Spread(self.at, item) if more_iterables else item,), ())
+        )
+        return core.Let(self.at, temporary.name, function, calls)
 
     def filter(self, function: Expression, over: Expression, /) -> Expression:
-        held, one = self.temporary(), Local(self.at, "%each")
-        asked = one if self.key(function) is None else Call(self.at, held, (one,), ())
-        kept = Generator(self.at, (core.Clause(self.at, one, over, (tested(asked),)),), one)
-        return core.Let(self.at, held.name, function, kept)
+        temporary, item = self.temporary(), Local(self.at, "%each")
+        test = item if self.key(function) is None else Call(self.at, temporary, (item,), ())
+        kept = Generator(self.at, (core.Clause(self.at, item, over, (tested(test),)),), item)
+        return core.Let(self.at, temporary.name, function, kept)
 
     def fold(self, function: Expression, over: Expression, initial: Expression | None = None, /) -> Expression:
         return self.builtin("fold", function, over, self.tuple_of(*([initial] if initial else [])))
@@ -206,24 +209,24 @@ class _Forms:
         )
 
     def divmod(self, a: Expression, b: Expression, /) -> Expression:
-        both = self.function(
+        quotient_and_remainder = self.function(
             lambda x, y: self.tuple_of(core.Binary(self.at, "//", x, y), core.Binary(self.at, "%", x, y)), 2
         )
-        return Call(self.at, both, (a, b), ())
+        return Call(self.at, quotient_and_remainder, (a, b), ())
 
     def getter(self, keys: tuple[Expression, ...], part: Callable[[Expression, Any], Expression]) -> Expression:
-        known = [key.value for key in keys if isinstance(key, Constant)]
-        if not known or len(known) < len(keys):
+        constants = [key.value for key in keys if isinstance(key, Constant)]
+        if not constants or len(constants) < len(keys):
             return self.refuse(f"{self.call.callee.text} of something that is not written out", "write a lambda")
-        if len(known) == 1:
-            return self.function(lambda one: part(one, known[0]))
-        return self.function(lambda one: self.tuple_of(*(part(one, key) for key in known)))
+        if len(constants) == 1:
+            return self.function(lambda item: part(item, constants[0]))
+        return self.function(lambda item: self.tuple_of(*(part(item, key) for key in constants)))
 
     def itemgetter(self, *keys: Expression) -> Expression:
-        return self.getter(keys, lambda one, key: core.Index(self.at, one, Constant(self.at, key)))
+        return self.getter(keys, lambda item, key: core.Index(self.at, item, Constant(self.at, key)))
 
     def attrgetter(self, *names: Expression) -> Expression:
-        return self.getter(names, lambda one, name: core.Attribute(self.at, one, str(name)))
+        return self.getter(names, lambda item, name: core.Attribute(self.at, item, str(name)))
 
     def replace(self, record: Expression, /, **fields: Expression) -> Expression:
         return self.builtin("replace", record, self.dict(**fields))
@@ -233,38 +236,38 @@ class _Forms:
 
 
 def _plain(name: str) -> Callable[..., Expression]:
-    return lambda forms, value, /: forms.builtin(name, value)
+    return lambda builder, value, /: builder.builtin(name, value)
 
 
 def _guard(name: str) -> Callable[..., Expression]:
-    def form(forms: _Forms, condition: Expression, *others: Expression) -> Expression:
-        if not others:
-            return forms.builtin(name, tested(condition))
-        if isinstance(others[-1], Constant) and isinstance(others[-1].value, str):
-            others = others[:-1]  # a message, as for assert
+    def lowering(builder: _Forms, condition: Expression, *extra: Expression) -> Expression:
+        if not extra:
+            return builder.builtin(name, tested(condition))
+        if isinstance(extra[-1], Constant) and isinstance(extra[-1].value, str):
+            extra = extra[:-1]  # a message, as for assert
         parts = [
-            f"({one.text})" if " or " in one.text or " if " in one.text else one.text for one in (condition, *others)
+            f"({arg.text})" if " or " in arg.text or " if " in arg.text else arg.text for arg in (condition, *extra)
         ]
-        return forms.refuse(f"{name} takes one condition", f"write {name}({' and '.join(parts)})")
+        return builder.refuse(f"{name} takes one condition", f"write {name}({' and '.join(parts)})")
 
-    return form
+    return lowering
 
 
 def _quantifier(kind: core.Reduction) -> Callable[..., Expression]:
-    return lambda forms, over, /: Reduce(forms.at, kind, over)
+    return lambda builder, over, /: Reduce(builder.at, kind, over)
 
 
 def _collector(kind: core.Reduction) -> Callable[..., Expression]:
-    def form(forms: _Forms, over: Expression | None = None, /) -> Expression:
+    def lowering(builder: _Forms, over: Expression | None = None, /) -> Expression:
         if over is None and kind != "frozenset":
-            return core.Display(forms.at, cast(core.Collection, kind), ())
-        return Reduce(forms.at, kind, over or forms.tuple_of())
+            return core.Display(builder.at, cast(core.Collection, kind), ())
+        return Reduce(builder.at, kind, over or builder.tuple_of())
 
-    return form
+    return lowering
 
 
 def _operator(symbol: core.Operator) -> Callable[..., Expression]:
-    return lambda forms, a, b, /: core.Binary(forms.at, symbol, a, b)
+    return lambda builder, a, b, /: core.Binary(builder.at, symbol, a, b)
 
 
 _FORMS: dict[Any, Callable[..., Expression]] = {
@@ -285,10 +288,10 @@ _FORMS: dict[Any, Callable[..., Expression]] = {
     dict.fromkeys: _Forms.fromkeys,
     len: _plain("len"),
     abs: _plain("abs"),
-    int: lambda forms, value=0, /: forms.builtin("int", value),
-    bool: lambda forms, value=None, /: Constant(forms.at, False) if value is None else tested(value),
+    int: lambda builder, value=0, /: builder.builtin("int", value),
+    bool: lambda builder, value=None, /: Constant(builder.at, False) if value is None else tested(value),
     range: _Forms.range,
-    isinstance: lambda forms, value, classes, /: forms.builtin("isinstance", value, classes),
+    isinstance: lambda builder, value, classes, /: builder.builtin("isinstance", value, classes),
     type: _plain("type"),
     iter: _plain("iter"),
     enumerate: _Forms.enumerate,
@@ -298,10 +301,10 @@ _FORMS: dict[Any, Callable[..., Expression]] = {
     filter: _Forms.filter,
     divmod: _Forms.divmod,
     itertools.product: _Forms.product,
-    itertools.combinations: lambda forms, iterable, r: forms.builtin("combinations", iterable, r),
-    itertools.permutations: lambda forms, iterable, r=None: forms.builtin("permutations", iterable, r),
+    itertools.combinations: lambda builder, iterable, r: builder.builtin("combinations", iterable, r),
+    itertools.permutations: lambda builder, iterable, r=None: builder.builtin("permutations", iterable, r),
     itertools.pairwise: _plain("pairwise"),
-    itertools.chain: lambda forms, *iterables: forms.flattened(forms.tuple_of(*iterables)),
+    itertools.chain: lambda builder, *iterables: builder.flattened(builder.tuple_of(*iterables)),
     itertools.chain.from_iterable: _Forms.flattened,
     functools.reduce: _Forms.fold,
     math.prod: _Forms.prod,
@@ -310,7 +313,7 @@ _FORMS: dict[Any, Callable[..., Expression]] = {
     copy.copy: _plain("copy"),
     copy.deepcopy: _plain("deepcopy"),
     dataclasses.replace: _Forms.replace,
-    collections.Counter: lambda forms, over=None, /: forms.builtin("counter", over or forms.tuple_of()),
+    collections.Counter: lambda builder, over=None, /: builder.builtin("counter", over or builder.tuple_of()),
     collections.defaultdict: _Forms.defaultdict,
     **{function: _operator(symbol) for function, symbol in _OPERATORS.items()},
 }

@@ -1,4 +1,4 @@
-"""From Python's syntax to the core language. What the language does not have becomes a ``Refused`` node."""
+"""Lowers Python syntax trees to the core language. Unsupported constructs become ``Refused`` nodes."""
 
 from __future__ import annotations
 
@@ -35,7 +35,7 @@ REFUSED: dict[type[ast.AST], tuple[str, str]] = {
     ast.ImportFrom: _IMPORT,
     ast.ClassDef: ("a class inside a function", "define it at the top of the file"),
 }
-"""Syntax that the language does not have: what it is called, and what to write in its place."""
+"""Unsupported syntax, with its name in messages and a remedy."""
 
 _OPERATORS: dict[type[ast.operator], core.Operator] = {
     ast.Add: "+",
@@ -68,27 +68,27 @@ _UNKNOWN = object()
 
 @lru_cache(maxsize=4096)
 def lower(function: Callable[..., Any]) -> core.Function:
-    """A Python function in the core language; raises ``ModelMistake`` where it has no source."""
+    """Lower a Python function. Raise ``ModelMistake`` if its source is unavailable."""
     source = source_of(function)
     return _Lowering(source).function(source.tree)
 
 
 class _Lowering:
-    """Lowers one function and those inside of it. A method ``_Name`` lowers the syntax of that name."""
+    """Lowers a function and its inner functions. The method ``_X`` lowers the node type ``ast.X``."""
 
     scope: core.Function
 
     def __init__(self, source: FunctionSource) -> None:
         self.source = source
         self.scopes: list[frozenset[str]] = []
-        """The names that the functions and generators around bind, the outermost first."""
+        """The names bound by each enclosing function or generator, outermost first."""
         self.numbers = count()
 
     def at(self, node: ast.AST) -> Origin:
         return Origin(node, self.source.file)
 
-    def refuse(self, node: ast.AST, what: str, remedy: str) -> core.Refused:
-        return self.mistake(node, f"{what} is not part of the language of models", remedy)
+    def refuse(self, node: ast.AST, construct: str, remedy: str) -> core.Refused:
+        return self.mistake(node, f"{construct} is not part of the language of models", remedy)
 
     def mistake(self, node: ast.AST, problem: str, remedy: str) -> core.Refused:
         at = self.at(node)
@@ -107,7 +107,7 @@ class _Lowering:
         self.scopes.pop()
 
     def known(self, node: Expression) -> Any:
-        """The Python object that a name outside of the function stands for, with or without dots."""
+        """Return the Python object that a non-local, possibly dotted name refers to, or ``_UNKNOWN``."""
         if isinstance(node, core.Attribute):
             base = self.known(node.base)
             is_fixed = inspect.ismodule(base) or isinstance(base, type) or type(base).__module__ == "logging"
@@ -120,33 +120,36 @@ class _Lowering:
     # Functions.
 
     def function(self, tree: ast.FunctionDef | ast.Lambda) -> core.Function:
-        given, is_inner = tree.args, bool(self.scopes)
-        plain = [one.arg for one in (*given.posonlyargs, *given.args)]
-        names = (*plain, *(one.arg for one in given.kwonlyargs))
-        rest = given.vararg.arg if given.vararg else None
+        args, is_inner = tree.args, bool(self.scopes)
+        positional = [arg.arg for arg in (*args.posonlyargs, *args.args)]
+        names = (*positional, *(arg.arg for arg in args.kwonlyargs))
+        rest = args.vararg.arg if args.vararg else None
         body = tree.body if isinstance(tree, ast.FunctionDef) else [ast.copy_location(ast.Return(tree.body), tree.body)]
         local = frozenset((*names, *([rest] if rest else []), *_bound(body))) - _nonlocal(body)
-        name, optional = getattr(tree, "name", "<lambda>"), frozenset(_defaults(given))
-        unnamed = len(given.posonlyargs)
-        made = core.Function(self.at(tree), name, names, len(plain), unnamed, rest, optional, local, (), self.source)
+        name, optional = getattr(tree, "name", "<lambda>"), frozenset(_defaults(args))
+        unnamed = len(args.posonlyargs)
+        function = core.Function(
+            self.at(tree), name, names, len(positional), unnamed, rest, optional, local, (), self.source
+        )
         if not is_inner:
-            self.scope = made
+            self.scope = function
         with self.binding(local):
-            made.body = self.block(body)
-        if given.kwarg:
-            refused = self.refuse(tree, f"**{given.kwarg.arg}", "name each parameter, with a default if it is optional")
-            made.body = (core.Evaluate(made.at, refused), *made.body)
+            function.body = self.block(body)
+        if args.kwarg:
+            refused = self.refuse(tree, f"**{args.kwarg.arg}", "name each parameter, with a default if it is optional")
+            function.body = (core.Evaluate(function.at, refused), *function.body)
         if not is_inner and any(
-            isinstance(one, core.Fail) and "NotImplementedError" in one.text for one in made.body[:1]
+            isinstance(statement, core.Fail) and "NotImplementedError" in statement.text
+            for statement in function.body[:1]
         ):
-            made.body = self.left_to_the_model(made)
-        return made
+            function.body = self.left_to_the_model(function)
+        return function
 
-    def left_to_the_model(self, made: core.Function) -> Block:
-        """The body of a function that does nothing but raise ``NotImplementedError``."""
-        problem = f"{made.name} is not written yet: {self.source.function.__qualname__} leaves it to the model"
-        remedy = f"write def {made.name}({', '.join(made.parameters)}): ... in the model"
-        return (core.Evaluate(made.at, self.mistake(self.source.tree, problem, remedy)),)
+    def left_to_the_model(self, function: core.Function) -> Block:
+        """Return the body for a function that only raises ``NotImplementedError``."""
+        problem = f"{function.name} is not written yet: {self.source.function.__qualname__} leaves it to the model"
+        remedy = f"write def {function.name}({', '.join(function.parameters)}): ... in the model"
+        return (core.Evaluate(function.at, self.mistake(self.source.tree, problem, remedy)),)
 
     def _Lambda(self, node: ast.FunctionDef | ast.Lambda) -> Expression:
         defaults = tuple((name, self.expression(value)) for name, value in _defaults(node.args).items())
@@ -155,11 +158,11 @@ class _Lowering:
     # Statements.
 
     def block(self, body: Sequence[ast.stmt]) -> Block:
-        found: list[Statement] = []
+        statements: list[Statement] = []
         for node in body:
             method = getattr(self, f"_{type(node).__name__}", None)
-            found.extend(self.dropped(self.unknown(node)) if method is None else method(node))
-        return tuple(found)
+            statements.extend(self.dropped(self.unknown(node)) if method is None else method(node))
+        return tuple(statements)
 
     def dropped(self, value: Expression) -> Block:
         return (core.Evaluate(value.at, value),)
@@ -193,8 +196,10 @@ class _Lowering:
         at, value = self.at(node), self.expression(node.value)
         if len(node.targets) == 1:
             return (core.Assign(at, value, self.target(node.targets[0])),)
-        held = self.temporary(node.value)
-        return core.Assign(at, value, held), *(core.Assign(at, held, self.target(one)) for one in node.targets)
+        temporary = self.temporary(node.value)
+        return core.Assign(at, value, temporary), *(
+            core.Assign(at, temporary, self.target(target)) for target in node.targets
+        )
 
     def _AnnAssign(self, node: ast.AnnAssign) -> Block:
         if node.value is None:
@@ -208,12 +213,12 @@ class _Lowering:
         return (core.Update(self.at(node), self.target(node.target), operator, self.expression(node.value)),)
 
     def _Delete(self, node: ast.Delete) -> Block:
-        targets = [self.expression(one) for one in node.targets]
-        parts = [core.Delete(one.at, one) for one in targets if isinstance(one, core.Index | core.Slice)]
+        targets = [self.expression(target) for target in node.targets]
+        parts = [core.Delete(target.at, target) for target in targets if isinstance(target, core.Index | core.Slice)]
         if len(parts) == len(targets):
             return tuple(parts)
-        what = "del of something other than an element"
-        return self.dropped(self.refuse(node, what, "assign another value, or use discard or clear"))
+        construct = "del of something other than an element"
+        return self.dropped(self.refuse(node, construct, "assign another value, or use discard or clear"))
 
     def _If(self, node: ast.If) -> Block:
         return (core.If(self.at(node), self.condition(node.test), self.block(node.body), self.block(node.orelse)),)
@@ -251,12 +256,12 @@ class _Lowering:
         return (core.Fail(self.at(node), f"{ast.unparse(raised) if raised else 'an exception'} is raised"),)
 
     def _Assert(self, node: ast.Assert) -> Block:
-        """Its words are for people: Python makes them where it fails, and back ends never look at them."""
+        """Lower an assertion without its message, which only Python evaluates, when the assertion fails."""
         if not __debug__:
             remedy = "run Python without -O, and without PYTHONOPTIMIZE"
             return self.dropped(self.refuse(node, "assert under python -O, which skips it,", remedy))
-        words = core.walk(self.expression(node.msg)) if node.msg else ()
-        if any(isinstance(one, core.Call) and not is_computed(self.known(one.callee)) for one in words):
+        message_nodes = core.walk(self.expression(node.msg)) if node.msg else ()
+        if any(isinstance(child, core.Call) and not is_computed(self.known(child.callee)) for child in message_nodes):
             remedy = 'name values only: assert self.x < 3, f"x is {self.x}"'
             return self.dropped(self.refuse(node, "a call of a method in the words of an assertion", remedy))
         if isinstance(node.test, ast.Constant) and not node.test.value:
@@ -265,23 +270,25 @@ class _Lowering:
 
     def target(self, node: ast.expr) -> Target:
         if isinstance(node, ast.Tuple | ast.List):
-            star = next((k for k, one in enumerate(node.elts) if isinstance(one, ast.Starred)), None)
-            parts = (self.target(one.value if isinstance(one, ast.Starred) else one) for one in node.elts)
+            star = next((k for k, element in enumerate(node.elts) if isinstance(element, ast.Starred)), None)
+            parts = (
+                self.target(element.value if isinstance(element, ast.Starred) else element) for element in node.elts
+            )
             return core.Unpack(self.at(node), tuple(parts), star)
-        found = self.expression(node)
-        if isinstance(found, core.Outer):  # declared nonlocal, which is refused
-            return Local(found.at, found.name)
-        if isinstance(found, core.Attribute) and isinstance(found.base, core.Super):
-            return self.refuse(node, "an assignment through super()", f"write self.{found.name}")
-        assert isinstance(found, Local | core.Attribute | core.Index | core.Slice | core.Refused)
-        return found
+        target = self.expression(node)
+        if isinstance(target, core.Outer):  # declared nonlocal, which is rejected
+            return Local(target.at, target.name)
+        if isinstance(target, core.Attribute) and isinstance(target.base, core.Super):
+            return self.refuse(node, "an assignment through super()", f"write self.{target.name}")
+        assert isinstance(target, Local | core.Attribute | core.Index | core.Slice | core.Refused)
+        return target
 
     # Expressions.
 
     def expression(self, node: ast.expr) -> Expression:
         method = getattr(self, f"_{type(node).__name__}", self.unknown)
-        found: Expression = method(node)
-        return found
+        lowered: Expression = method(node)
+        return lowered
 
     def condition(self, node: ast.expr) -> Expression:
         return tested(self.expression(node))
@@ -297,16 +304,16 @@ class _Lowering:
 
     def _Attribute(self, node: ast.Attribute) -> Expression:
         if node.attr.startswith("__") and not node.attr.endswith("__"):
-            what = f"{node.attr}, a name that Python changes in each class,"
-            return self.refuse(node, what, f"write one underscore: {node.attr[1:]}")
+            construct = f"{node.attr}, a name that Python changes in each class,"
+            return self.refuse(node, construct, f"write one underscore: {node.attr[1:]}")
         return core.Attribute(self.at(node), self.expression(node.value), node.attr)
 
     def _Subscript(self, node: ast.Subscript) -> Expression:
-        at, base, inside = self.at(node), self.expression(node.value), node.slice
-        if not isinstance(inside, ast.Slice):
-            return core.Index(at, base, self.expression(inside))
-        ends = inside.lower, inside.upper, inside.step
-        lower, upper, step = (self.expression(one) if one else None for one in ends)
+        at, base, subscript = self.at(node), self.expression(node.value), node.slice
+        if not isinstance(subscript, ast.Slice):
+            return core.Index(at, base, self.expression(subscript))
+        ends = subscript.lower, subscript.upper, subscript.step
+        lower, upper, step = (self.expression(end) if end else None for end in ends)
         return core.Slice(at, base, lower, upper, step)
 
     def _Starred(self, node: ast.Starred) -> Expression:
@@ -334,16 +341,16 @@ class _Lowering:
     def _JoinedStr(self, node: ast.JoinedStr) -> Expression:
         at, values = self.at(node), list[Expression]()
 
-        def field(one: ast.FormattedValue) -> str:
-            """As ``str.format`` takes it."""
-            place = len(values)
-            values.append(self.expression(one.value))
-            parts = one.format_spec.values if isinstance(one.format_spec, ast.JoinedStr) else []
+        def field(part: ast.FormattedValue) -> str:
+            """Return a replacement field in the syntax of ``str.format``."""
+            index = len(values)
+            values.append(self.expression(part.value))
+            parts = part.format_spec.values if isinstance(part.format_spec, ast.JoinedStr) else []
             spec = "".join(field(p) if isinstance(p, ast.FormattedValue) else ast.literal_eval(p) for p in parts)
-            return f"{{{place}{'' if one.conversion < 0 else '!' + chr(one.conversion)}:{spec}}}"
+            return f"{{{index}{'' if part.conversion < 0 else '!' + chr(part.conversion)}:{spec}}}"
 
-        fields = [field(one) for one in node.values if isinstance(one, ast.FormattedValue)]
-        formats = "".join(one for one in fields if not one.endswith(":}"))
+        fields = [field(part) for part in node.values if isinstance(part, ast.FormattedValue)]
+        formats = "".join(part for part in fields if not part.endswith(":}"))
         return core.Builtin(at, "text", (core.Display(at, "tuple", tuple(values)), core.Constant(at, formats)))
 
     def _UnaryOp(self, node: ast.UnaryOp) -> Expression:
@@ -382,23 +389,23 @@ class _Lowering:
         at, left = self.at(node), self.expression(node.left)
         parts: list[Expression] = []
         for k, (op, syntax) in enumerate(zip(node.ops, node.comparators, strict=True), start=1):
-            right = again = self.expression(syntax)
+            right = next_left = self.expression(syntax)
             if k < len(node.ops) and not isinstance(right, Constant):
-                again = self.temporary(syntax)
-                right = core.Let(again.at, again.name, right, again)
+                next_left = self.temporary(syntax)
+                right = core.Let(next_left.at, next_left.name, right, next_left)
             related = core.Compare(at, _RELATIONS[type(op)], left, right, isinstance(op, ast.NotEq))
             parts.append(core.Not(at, related) if isinstance(op, ast.NotEq | ast.NotIn | ast.IsNot) else related)
-            left = again
+            left = next_left
         return parts[0] if len(parts) == 1 else core.Junction(at, True, tuple(parts), True)
 
     def generator(self, node: ast.AST, loops: list[ast.comprehension], element: Callable[[], Expression]) -> Expression:
         first = self.expression(loops[0].iter)
         clauses = []
-        with self.binding(frozenset(_bound([one.target for one in loops]))):
-            for one in loops:
-                over = first if one is loops[0] else self.expression(one.iter)
+        with self.binding(frozenset(_bound([loop.target for loop in loops]))):
+            for loop in loops:
+                over = first if loop is loops[0] else self.expression(loop.iter)
                 clauses.append(
-                    core.Clause(self.at(one), self.target(one.target), over, tuple(map(self.condition, one.ifs)))
+                    core.Clause(self.at(loop), self.target(loop.target), over, tuple(map(self.condition, loop.ifs)))
                 )
             return core.Generator(self.at(node), tuple(clauses), element())
 
@@ -420,39 +427,37 @@ class _Lowering:
         function = self.known(callee)
         if function is super:
             return self.parent(node)
-        if any(one.arg is None for one in node.keywords):
+        if any(keyword.arg is None for keyword in node.keywords):
             return self.refuse(node, "** in a call", "write the arguments one by one")
-        keywords = tuple((str(one.arg), self.expression(one.value)) for one in node.keywords)
+        keywords = tuple((str(keyword.arg), self.expression(keyword.value)) for keyword in node.keywords)
         call = core.Call(self.at(node), callee, tuple(map(self.expression, node.args)), keywords)
         return call if function is _UNKNOWN else lowered_call(function, call, self.scope) or call
 
     def parent(self, node: ast.Call) -> Expression:
-        """``super()``."""
         if node.args:
             return self.mistake(node, "super with arguments", "write super(), or call a method of another name")
         if len(self.scopes) > 1:
-            what = "super() inside a generator or an inner function, where Python does not know the model,"
-            return self.refuse(node, what, "call it in a method of its own")
+            construct = "super() inside a generator or an inner function, where Python does not know the model,"
+            return self.refuse(node, construct, "call it in a method of its own")
         if self.source.written_in is None or not self.source.parameters:
             return self.mistake(node, "super() outside of a method of the model", "call the method by its name")
         return core.Super(self.at(node), Local(self.at(node), self.source.parameters[0]), self.source.written_in)
 
 
-def _defaults(given: ast.arguments) -> dict[str, ast.expr]:
-    """The defaults of parameters, in the order in which Python evaluates them."""
-    plain = [*given.posonlyargs, *given.args]
+def _defaults(args: ast.arguments) -> dict[str, ast.expr]:
+    """Return the default expressions by parameter, in Python's evaluation order."""
+    positional = [*args.posonlyargs, *args.args]
     pairs = zip(
-        [*plain[len(plain) - len(given.defaults) :], *given.kwonlyargs],
-        [*given.defaults, *given.kw_defaults],
+        [*positional[len(positional) - len(args.defaults) :], *args.kwonlyargs],
+        [*args.defaults, *args.kw_defaults],
         strict=True,
     )
     return {parameter.arg: value for parameter, value in pairs if value is not None}
 
 
 def _bound(roots: Sequence[ast.AST]) -> Iterator[str]:
-    """The names that some syntax binds in its own scope."""
-    waiting = list(roots)
-    for node in waiting:  # which grows meanwhile
+    worklist = list(roots)
+    for node in worklist:  # grows during the loop
         if isinstance(node, ast.Name):
             if not isinstance(node.ctx, ast.Load):
                 yield node.id
@@ -461,22 +466,21 @@ def _bound(roots: Sequence[ast.AST]) -> Iterator[str]:
         elif isinstance(node, ast.alias):
             yield node.asname or node.name.partition(".")[0]
         elif isinstance(node, ast.comprehension):
-            waiting += [node.iter, *node.ifs]
+            worklist += [node.iter, *node.ifs]
         elif not isinstance(node, ast.Lambda | ast.Constant):
             if isinstance(node, ast.MatchAs | ast.MatchStar) and node.name is not None:
                 yield node.name
-            waiting.extend(ast.iter_child_nodes(node))
+            worklist.extend(ast.iter_child_nodes(node))
 
 
 def _nonlocal(body: Sequence[ast.AST]) -> set[str]:
-    """The names that the body of a function declares ``nonlocal``."""
-    found = {name for node in body if isinstance(node, ast.Nonlocal) for name in node.names}
+    names = {name for node in body if isinstance(node, ast.Nonlocal) for name in node.names}
     blocks = (node for node in body if isinstance(node, ast.If | ast.For | ast.While | ast.Match | ast.match_case))
-    return found.union(*(_nonlocal(list(ast.iter_child_nodes(node))) for node in blocks))
+    return names.union(*(_nonlocal(list(ast.iter_child_nodes(node))) for node in blocks))
 
 
 def _may_act(node: ast.expr) -> bool:
-    """Whether an expression may be written for its effect: a call, or ``ready and self.go()`` and the like."""
+    """Return whether an expression may be written for its side effect, like a call or ``ready and self.go()``."""
     if isinstance(node, ast.BoolOp):
         return _may_act(node.values[-1])
     if isinstance(node, ast.IfExp):

@@ -1,6 +1,6 @@
-"""What the names in a model's functions stand for, checked before anything is executed.
+"""Static name resolution in a model's functions.
 
-This finds mistakes also in branches that the parameters at hand switch off.
+It finds mistakes before execution, and so also in branches that the current parameters disable.
 """
 
 from __future__ import annotations
@@ -26,28 +26,31 @@ _NOTHING = object()
 
 
 def names_refused(function: Function, model: Model, is_method: bool) -> Iterator[ModelMistake]:
-    """Every name in the function that stands for nothing, or for what cannot be called.
+    """Yield a mistake for each name that is undefined or refers to an unsupported callee.
 
-    ``is_method``: its first parameter is the model. For other functions only names, not attributes, are looked at.
+    If ``is_method``, the first parameter is the model, and its attributes are checked too.
     """
-    me = function.parameters[0] if is_method and function.parameters else None
+    self_name = function.parameters[0] if is_method and function.parameters else None
     for node in function.nodes:
         if isinstance(node, Outer) and _known(node, function) is _NOTHING:
-            yield _nothing(node, function, model, me)
+            yield _nothing(node, function, model, self_name)
         elif isinstance(node, Attribute):
-            yield from _attribute(node, function, model, me)
+            yield from _attribute(node, function, model, self_name)
         elif isinstance(node, core.Call) and _is_foreign(callee := _known(node.callee, function), model):
             yield foreign_call(callee, node.callee.text, node)
         elif isinstance(node, core.Assign) and isinstance(node.target, Local) and node.target.name in model.variables:
             name = node.target.name
-            targets = {one.target for one in function.nodes if isinstance(one, core.Assign)}
-            if not any(isinstance(one, Local) and one.name == name and one not in targets for one in function.nodes):
+            targets = {other_node.target for other_node in function.nodes if isinstance(other_node, core.Assign)}
+            if not any(
+                isinstance(other_node, Local) and other_node.name == name and other_node not in targets
+                for other_node in function.nodes
+            ):
                 problem = f"{name} is a local name here, and nothing reads it"
                 yield ModelMistake(problem, f"the variable is self.{name}", node.position)
 
 
 def _known(node: core.Expression, function: Function) -> Any:
-    """What a name outside of the function stands for, with or without the name of a module."""
+    """Return the value of a non-local name, which may be qualified by a module, or ``_UNDEFINED``."""
     if isinstance(node, Attribute):
         base = _known(node.base, function)
         return getattr(base, node.name, _NOTHING) if inspect.ismodule(base) else _NOTHING
@@ -65,16 +68,16 @@ def _is_foreign(callee: Any, model: Model) -> bool:
     return (inspect.isroutine(callee) or isinstance(callee, type)) and not is_computed(callee)
 
 
-def _attribute(node: Attribute, function: Function, model: Model, me: str | None) -> Iterator[ModelMistake]:
+def _attribute(node: Attribute, function: Function, model: Model, self_name: str | None) -> Iterator[ModelMistake]:
     name, cls = node.name, type(model)
-    if isinstance(node.base, Local) and node.base.name == me:
+    if isinstance(node.base, Local) and node.base.name == self_name:
         if not hasattr(cls, name) and name not in model.variables:
             if any(name in vars(base).get("__annotations__", {}) for base in cls.__mro__):
                 problem = f"{name} is annotated, but not declared"
                 remedy = f"write {name} = Map(...), not {name}: Map(...), in the body of the class"
             else:
-                known = [*model.variables, *model.parameters, *(n for n in dir(cls) if not n.startswith("_"))]
-                problem = f"{cls.__name__} has no {name}{nearest(name, known)}"
+                candidates = [*model.variables, *model.parameters, *(n for n in dir(cls) if not n.startswith("_"))]
+                problem = f"{cls.__name__} has no {name}{nearest(name, candidates)}"
                 remedy = f"declare it in the body of the class: {name} = Var(...) or Map(...)"
             yield ModelMistake(problem, remedy, node.position)
         return
@@ -88,24 +91,23 @@ def _attribute(node: Attribute, function: Function, model: Model, me: str | None
         yield ModelMistake(problem, f"write self.{name}", node.position)
 
 
-def _nothing(node: Outer, function: Function, model: Model, me: str | None) -> ModelMistake:
-    """A name that stands for nothing."""
+def _nothing(node: Outer, function: Function, model: Model, self_name: str | None) -> ModelMistake:
     name = node.name
     if hasattr(type(model), name) or name in model.variables:
-        return ModelMistake(f"{name} is not defined here", f"write {me or 'self'}.{name}", node.position)
-    own = [*model.variables, *(n for n in dir(type(model)) if not n.startswith("_"))]
-    known = [*function.local_names, *function.source.function.__globals__, *own]
+        return ModelMistake(f"{name} is not defined here", f"write {self_name or 'self'}.{name}", node.position)
+    attributes = [*model.variables, *(n for n in dir(type(model)) if not n.startswith("_"))]
+    candidates = [*function.local_names, *function.source.function.__globals__, *attributes]
     remedy = "define it at the top of the file, or give it a value before it is used"
-    return ModelMistake(f"{name} is not defined here{nearest(name, known)}", remedy, node.position)
+    return ModelMistake(f"{name} is not defined here{nearest(name, candidates)}", remedy, node.position)
 
 
 def functions_used(function: Function, model: Model, is_method: bool) -> Iterator[tuple[FunctionType, bool]]:
-    """The functions that a function may call, each with whether it is a method of the model."""
-    me = function.parameters[0] if is_method and function.parameters else None
+    """Yield the functions that ``function`` may call, each with whether it is a method of the model."""
+    self_name = function.parameters[0] if is_method and function.parameters else None
     for node in function.nodes:
         if isinstance(node, Attribute) and isinstance(node.base, core.Super):
             yield from _member(node.name, type(model), node.base.after)
-        elif isinstance(node, Attribute) and isinstance(node.base, Local) and node.base.name == me:
+        elif isinstance(node, Attribute) and isinstance(node.base, Local) and node.base.name == self_name:
             yield from _member(node.name, type(model), None)
         elif isinstance(node, Outer):
             value = _known(node, function)
@@ -114,7 +116,7 @@ def functions_used(function: Function, model: Model, is_method: bool) -> Iterato
 
 
 def _member(name: str, model: type, after: type | None) -> Iterator[tuple[FunctionType, bool]]:
-    """The function that an attribute of the model is, or, as ``super()`` has it, one further up than ``after``."""
+    """Yield the function behind a model attribute. For ``super()``, lookup starts after the class ``after``."""
     bases = list(model.__mro__)
     if after is not None:
         bases = bases[bases.index(after) + 1 :] if after in bases else []

@@ -1,4 +1,4 @@
-"""The patterns of ``match``, lowered to conditions that assign the names which they capture."""
+"""Lowers ``match`` patterns to conditions that also assign the captured names."""
 
 from __future__ import annotations
 
@@ -12,12 +12,12 @@ from conclave.frontend.core import Builtin, Compare, Constant, Expression
 from conclave.frontend.source import Origin
 
 _Parts = tuple[list[Expression], list[Expression]]
-"""The tests of a pattern, and its captures: Python assigns these only when all tests have passed."""
+"""The tests of a pattern, and its captures. Python assigns captures only after all tests have passed."""
 
 
 @dataclass
 class Patterns:
-    """Lowers patterns with the help of whoever lowers their function. known: the Python object that a name is."""
+    """Lowers patterns, using callbacks from the lowering of the enclosing function."""
 
     at: Callable[[ast.AST], Origin]
     expression: Callable[[ast.expr], Expression]
@@ -25,7 +25,7 @@ class Patterns:
     refuse: Callable[[ast.AST, str, str], core.Refused]
 
     def condition(self, pattern: ast.pattern, subject: Expression, *guards: Expression) -> Expression:
-        """Whether the subject matches, and the guards hold then."""
+        """Return the condition that the subject matches and the guards then hold."""
         tests, captures = self._parts(pattern, subject)
         parts, at = (*tests, *captures, *guards), self.at(pattern)
         if len(parts) < 2:
@@ -45,7 +45,9 @@ class Patterns:
             case ast.MatchStar(name):
                 return [], _capture(at, name, core.Reduce(at, "list", subject))
             case ast.MatchOr(choices):
-                return [core.Junction(at, False, tuple(self.condition(one, subject) for one in choices), True)], []
+                return [
+                    core.Junction(at, False, tuple(self.condition(choice, subject) for choice in choices), True)
+                ], []
             case ast.MatchSequence(items):
                 return self._sequence(at, items, subject)
             case ast.MatchClass():
@@ -53,8 +55,10 @@ class Patterns:
         return [self.refuse(pattern, "a pattern for a dict", "use if with the keys: if key in table")], []
 
     def _all(self, first: list[Expression], parts: list[tuple[ast.pattern, Expression]]) -> _Parts:
-        found = [self._parts(pattern, subject) for pattern, subject in parts]
-        return first + [one for tests, _ in found for one in tests], [one for _, names in found for one in names]
+        lowered = [self._parts(pattern, subject) for pattern, subject in parts]
+        return first + [test for tests, _ in lowered for test in tests], [
+            test for _, names in lowered for test in names
+        ]
 
     def _sequence(self, at: Origin, items: list[ast.pattern], subject: Expression) -> _Parts:
         count = len(items)
@@ -71,15 +75,15 @@ class Patterns:
         return self._all([is_sequence, fits], [(item, part(k)) for k, item in enumerate(items)])
 
     def _instance(self, pattern: ast.MatchClass, subject: Expression) -> _Parts:
-        at, named = self.at(pattern), self.expression(pattern.cls)
-        is_one = core.Truth(at, Builtin(at, "isinstance", (subject, named)))
-        if self.known(named) in (bool, int, str) and len(pattern.patterns) == 1:
-            return self._all([is_one], [(pattern.patterns[0], subject)])
+        at, cls = self.at(pattern), self.expression(pattern.cls)
+        is_instance = core.Truth(at, Builtin(at, "isinstance", (subject, cls)))
+        if self.known(cls) in (bool, int, str) and len(pattern.patterns) == 1:
+            return self._all([is_instance], [(pattern.patterns[0], subject)])
         fields: list[Expression] = [
-            Builtin(at, "match_argument", (subject, named, Constant(at, k))) for k in range(len(pattern.patterns))
+            Builtin(at, "match_argument", (subject, cls, Constant(at, k))) for k in range(len(pattern.patterns))
         ]
         fields += [core.Attribute(at, subject, name) for name in pattern.kwd_attrs]
-        return self._all([is_one], list(zip([*pattern.patterns, *pattern.kwd_patterns], fields, strict=True)))
+        return self._all([is_instance], list(zip([*pattern.patterns, *pattern.kwd_patterns], fields, strict=True)))
 
 
 def _capture(at: Origin, name: str | None, value: Expression) -> list[Expression]:
