@@ -297,8 +297,7 @@ def generator(evaluator: Evaluator, node: core.Generator, frame: Frame) -> Strea
     first = evaluator.evaluate(node.clauses[0].over, frame)
     first = first if isinstance(first, (Static, Value)) else evaluator.held(first, node.clauses[0].over)
     frame.is_captured = True
-    # for example the function passed to map
-    temporaries = {name: value for name, value in frame.names.items() if name[0] == "%"}
+    temporaries = {name: value for name, value in frame.names.items() if name[0] == "%"}  # such as map's function
     check_size = size_check(evaluator, first, node)
 
     def produce(on_item: Visit, wants_more: GoingOn, is_all: bool | None) -> bool:
@@ -346,7 +345,7 @@ class _Generation:
                 self.note(truth(quantified), present)
                 return self.in_order
         has_order = is_ordered(evaluator, collection, clause.over) and not isinstance(collection, Stream)
-        before, boxes = () if has_order else self._effects(), next(BOXES)
+        before, first_box = () if has_order else self._effects(), next(BOXES)
 
         def test(i: int, holds: Expr) -> None:
             if i == len(clause.conditions):
@@ -373,17 +372,17 @@ class _Generation:
             is_in_order = visit(evaluator, elements, clause.over, iterate, self.going_on)
         if not is_in_order:
             self.in_order = False
-            if not has_order and not self._is_order_free(before, boxes):
+            if not has_order and not self._is_order_free(before, first_box):
                 problem = "what is computed here may go wrong or changes the state, and a set made here has no order"
                 raise evaluator.refuse(problem, SORT_IT, clause.over)
         return self.in_order
 
-    def _is_order_free(self, before: tuple[Any, ...], boxes: int) -> bool:
+    def _is_order_free(self, before: tuple[Any, ...], first_box: int) -> bool:
         """Return whether the order of visiting a set, possibly with an early exit, had no effect."""
         changes = enumerate(self.run.context.history[before[0] :], before[0])
         changed = (change.of for index, change in changes if index not in self.run.consumer_changes)
         return (
-            not any(isinstance(target, Box) and target.number < boxes for target in changed)
+            not any(isinstance(target, Box) and target.number < first_box for target in changed)
             and self._effects()[1:] == before[1:]
         )
 
@@ -401,8 +400,7 @@ class _Generation:
     def _of_any_element(self, clause: core.Clause, collection: Any, is_all: bool) -> Expr | None:
         """Evaluate ``any`` or ``all`` over a queue or bag, or return None to fall back to unrolling.
 
-        The predicate is executed once for a generic element and then instantiated for each slot, since links can be
-        long.
+        Links can be long, so the predicate is executed once for a generic element and instantiated for each slot.
         """
         evaluator, predicate = self.run, self.node.element
         if not is_of(collection, (types.BagType, types.FifoType)) or not _is_plain(predicate):
@@ -422,8 +420,7 @@ class _Generation:
         holds = evaluator.truth(evaluator.evaluate(predicate, self.frame), predicate)
         del context.log[logged:]  # these entries refer to the generic element
         context.reach(predicate, slots[0][1])  # a branch on whether there is any element
-        # unroll, so that an error names the right element
-        if (context.effects, len(context.checks)) != (effects, checks):
+        if (context.effects, len(context.checks)) != (effects, checks):  # unroll, to blame the right element
             del context.checks[checks:]
             return None
         context.look_inside(container)
