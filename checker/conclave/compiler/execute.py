@@ -290,7 +290,7 @@ class Executor:
             before = frame.names
             self._either(present, lambda: body(item), lambda: None)
             if is_lazy and context.path is not terms.false and not present.is_const:
-                # a generator has already put this in the path condition
+                # A generator has already put this in the path condition.
                 frame.names = merged(evaluator, present, frame.names, before)
 
         def unroll() -> None:

@@ -136,7 +136,7 @@ def _demand_short(model: Model, properties: Sequence[Property], trial_seconds: f
     wanted = model.parameters[name]
     seconds = large_time * float(wanted / large) ** (math.log(ratio) / math.log(large / small))  # a lower bound
     if margin * seconds > PATIENCE:
-        # an upper bound
+        # This is an upper bound on the size that fits.
         fitting = large + int(math.log(max(1.0, PATIENCE / 2 / large_time)) * (large - small) / math.log(ratio))
         raise UsageError(
             f"{name}={wanted} is too large: to compile the model would take {_in_words(seconds)} or more; "

@@ -130,7 +130,7 @@ def scanned(evaluator: Evaluator, collection: Any, node: Node, is_quantified: bo
     yield elements
     boxes = (change.of for change in context.history[since:] if isinstance(change.of, Box))
     if context.writes != writes or any(box.number < first_box for box in boxes):
-        # an ordinary read, since an iteration may have counted elements in what it changed
+        # Read the queue as usual, since the loop's side effects may depend on how many elements it has.
         listed(evaluator, collection, node)
 
 

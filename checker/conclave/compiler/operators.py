@@ -99,7 +99,7 @@ def binary(evaluator: Evaluator, symbol: str, left: Any, right: Any, node: Node)
     if is_sequence(a) or is_sequence(b):
         return _of_sequences(evaluator, symbol, a, b, node)
     if symbol == "|" and is_dict(a) and is_dict(b) and a.cls is not Counter:
-        # the subclass on the right determines the result's class
+        # A subclass on the right determines the class of the result.
         if a.cls is a.missing is None and b.cls is not Counter:
             a = replace(a, cls=b.cls, missing=b.missing)
         return evaluator.box(dicts.of_pairs(evaluator, b, node, a))
