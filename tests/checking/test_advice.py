@@ -64,7 +64,7 @@ def test_a_guard_that_is_an_if() -> None:
     assert notes(Lowest) == notes(Lowest, crashes=1) == []
 
 
-def test_what_no_node_can_know() -> None:
+def test_reading_remote_state() -> None:
     assert notes(Clairvoyant) == ["follow reads self.alive[j], which no other node can know: ask self.suspects(i, j)"]
 
 
@@ -80,7 +80,7 @@ class Discreet(Secretive):
         return False
 
 
-def test_leaders_that_nobody_follows() -> None:
+def test_leaders_without_followers() -> None:
     assert notes(Secretive) == [
         "no node ever follows another one: leader_of(i) is only i or None. If leaders do not announce themselves, "
         "let announces() return False"
@@ -94,7 +94,7 @@ class OneTooFar(Lowest):
         self.leader[i] = 0
 
 
-def test_a_node_that_there_is_not_is_asked_for_in_the_line_of_the_author() -> None:
+def test_an_invalid_node_is_reported_at_the_users_line() -> None:
     place = check(OneTooFar, n=2).verdict("no model error").position
     assert place is not None and place.file == __file__
 
@@ -127,7 +127,7 @@ class TooLate(Lowest):
         when(self.leader[i] is None)
 
 
-def test_a_guard_behind_what_it_asks_about() -> None:
+def test_a_guard_after_an_assignment_that_it_reads() -> None:
     (note,) = [note for note in check(TooLate, n=2).notes if "write it first" in note]
     assert note.startswith("follow is never enabled: when(...) in line ") and "self.leader after the step" in note
 
@@ -178,7 +178,7 @@ class Calling(Lowest):
         pass
 
 
-def test_whoever_calls_a_node_that_is_down_waits_for_nothing() -> None:
+def test_calling_a_crashed_node_does_not_block() -> None:
     assert notes(Calling, crashes=1) == []
 
 

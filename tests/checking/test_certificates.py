@@ -119,7 +119,7 @@ def test_refused_with_status_one(tmp_path: Path, capsys: pytest.CaptureFixture[s
     assert "✗ refused" in capsys.readouterr().out
 
 
-def test_none_for_what_does_not_hold(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+def test_no_certificate_for_a_violated_property(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     file = tmp_path / "proof.smt2"
     assert main(["run", f"{COIN}:Greedy", "n=2", "--property", "uniqueness", *PROVE, str(file)]) == 1
     assert "no certificate is written: uniqueness is not proved" in capsys.readouterr().out
@@ -144,7 +144,7 @@ def test_mistakes_of_usage(words: list[str], message: str, capsys: pytest.Captur
     assert message in capsys.readouterr().err
 
 
-def test_what_it_is_about_is_not_there_any_more(tmp_path: Path) -> None:
+def test_the_subject_of_a_certificate_is_missing(tmp_path: Path) -> None:
     file = certified(tmp_path, "chang-roberts", "n=2", "--property", "uniqueness")
     text = file.read_text()
     for old, new in [("chang-roberts", "chang"), ("n=2", "m=2"), ("n=2", '"n=2'), ("uniqueness", "beauty")]:

@@ -51,7 +51,7 @@ def is_always(found: Average, value: Fraction | int) -> bool:
 
 
 @pytest.mark.parametrize(("n", "numbers"), [(2, 2), (2, 5), (3, 2), (3, 4)])
-def test_a_round_decides_as_often_as_the_formula_says(n: int, numbers: int) -> None:
+def test_round_probability_matches_the_formula(n: int, numbers: int) -> None:
     found = chances("randomized", n=n, numbers=numbers)
     decides = n * sum(Fraction(v - 1, numbers) ** (n - 1) / numbers for v in range(1, numbers + 1))
     assert found.is_certain
@@ -132,7 +132,7 @@ def test_root_contention_takes_as_long_as_published() -> None:
     assert time.trace is not None and time.trace.view(time.trace.states[-1], "is_done")
 
 
-def test_a_crash_may_keep_the_leader_away_for_ever() -> None:
+def test_a_crash_may_prevent_a_leader_forever() -> None:
     found = chances("randomized", n=2, crashes=1)
     assert (found.least, found.most) == (Value.exactly(0), Value.exactly(1))
     assert found.trap is not None and "crash(i=0)" in found.trap.names
@@ -164,7 +164,7 @@ class Coin(Model):
         return self.heads is not None or self.gone
 
 
-def test_what_is_likely_depends_on_the_scheduler_and_on_luck() -> None:
+def test_probabilities_depend_on_the_scheduler_and_on_random_choices() -> None:
     found = chances(Coin, "wins")  # what is drawn is not the last parameter
     assert (found.least, found.most) == (Value.exactly(0), Value.exactly(Fraction(1, 2)))
     assert chances(Coin, "falls").is_certain
@@ -198,7 +198,7 @@ class Picky(Randomized):
         self.tell(i, number)
 
 
-def test_what_is_drawn_must_not_decide_whether_the_step_is_possible() -> None:
+def test_a_guard_must_not_depend_on_a_random_choice() -> None:
     with pytest.raises(ModelMistake, match="draw is enabled for some of the values that it chooses at random"):
         chances(Picky, n=2)
 
@@ -223,7 +223,7 @@ class Patient(Model):
         return self.rounds > 0
 
 
-def test_nothing_is_said_of_what_is_beyond_the_horizon() -> None:
+def test_no_probabilities_beyond_the_horizon() -> None:
     with pytest.raises(UsageError, match="horizon"):
         chances(Patient, "has_won")
     assert chances(Patient, "has_begun").is_certain
@@ -266,14 +266,14 @@ class Ballots(Election):
         return None
 
 
-def test_numbers_may_grow_for_ever() -> None:
+def test_numbers_may_grow_forever() -> None:
     found = chances(Ballots, "is_over", n=2)
     assert found.is_certain
     assert average(found, "tosses").least == Value.exactly(2)
     assert chances(Ballots, n=2).most == Value.exactly(0)
 
 
-def test_who_asks_for_what_there_is_not_is_told() -> None:
+def test_invalid_queries_are_refused() -> None:
     with pytest.raises(UsageError, match="--until"):
         chances(Coin)
     with pytest.raises(UsageError, match="has no method toss"):
@@ -295,5 +295,5 @@ class Streak(Model):
         return self.streak == 29
 
 
-def test_what_takes_very_long_is_exact_too() -> None:
+def test_large_expected_values_are_exact() -> None:
     assert is_always(average(chances(Streak, "is_long"), "tosses"), 2**30 - 2)

@@ -82,11 +82,11 @@ def test_a_module_that_stands_elsewhere(tmp_path: Path, monkeypatch: pytest.Monk
         "from sizes import SIZE",
     ],
 )
-def test_what_may_ask_the_world_outside_is_not_told_by_files(tmp_path: Path, imports: str) -> None:
+def test_outside_input_makes_dependencies_incomplete(tmp_path: Path, imports: str) -> None:
     assert files_of(tmp_path / "c", imports, sizes="import os\nSIZE = int(os.environ.get('SIZE', '3'))\n") is None
 
 
-def test_a_shipped_model_is_one_file_and_the_claims_are_of_the_checker() -> None:
+def test_a_shipped_model_is_one_file_and_the_properties_belong_to_the_checker() -> None:
     (ring,) = dependencies_of(find_model("ring")).files
     assert ring.name == "ring.py"
     names = {"/".join(path.parts[-2:]) for path in checker_files()}

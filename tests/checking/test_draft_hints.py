@@ -53,7 +53,7 @@ class Spelled(Tell):
     net = Network(Node, carries=Bool, order=Election.order, losses=Election.losses, duplicates=Election.duplicates)
 
 
-def test_what_needs_leader_of_is_left_out_in_one_line():
+def test_properties_that_need_leader_of_are_skipped_in_one_line():
     run = check(Tell, n=2, crashes=1)
     assert [one.property for one in run.verdicts] == ["no model error", "uniqueness", "validity", "termination"]
     assert len([line for line in run.remarks if "leader_of" in line]) == 1
@@ -179,7 +179,7 @@ class Still(Tell):
 
 
 @pytest.mark.parametrize(("model", "words"), [(Nobody, "no node leads"), (Still, "only one state")])
-def test_an_empty_model_is_told_above_the_verdicts(model, words):
+def test_an_empty_model_is_reported_above_the_verdicts(model, words):
     with pytest.warns(ConclaveWarning, match=words):
         run = check(model, n=2)
     assert words in verdicts_text(run).splitlines()[0]
@@ -199,7 +199,7 @@ def test_a_leader_in_one_state_of_many_is_found():
     assert check(Rare, n=1).warnings == ()
 
 
-def test_a_dead_end_at_the_start_is_told_in_words():
+def test_a_dead_end_at_the_start_is_described():
     class Hopeless(Nobody):
         def leader_of(self, i):
             return None

@@ -36,7 +36,7 @@ class Door(Model):
         return all(not self.inside[i] for i in self.Node)
 
 
-def test_what_never_happens_is_named() -> None:
+def test_a_vacuous_invariant_is_named() -> None:
     assert [note for note in check(Door).notes if "vacuously" in note] == [
         "a locked door is shut holds vacuously: no state is reachable with self.is_locked",
         "whoever is inside has an open door holds vacuously: no state is reachable with self.inside[i] for some i in "

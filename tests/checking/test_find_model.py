@@ -30,7 +30,7 @@ def test_a_misspelt_name_gets_the_nearest() -> None:
 
 
 @pytest.mark.parametrize("name", ["", ".", "..", "suite.json", "a.b", "bully.Bully", "bully ", "é", "\0"])
-def test_a_name_that_is_none(name: str) -> None:
+def test_an_invalid_name(name: str) -> None:
     with pytest.raises(UsageError, match="there is no model"):
         find_model(name)
 
@@ -98,7 +98,7 @@ class M(Model):
 """
 
 
-def test_what_stands_in_the_file_now_is_loaded(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_the_current_file_content_is_loaded(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     """Even in the second in which it was loaded before, and nothing is left beside it."""
     monkeypatch.setattr(sys, "dont_write_bytecode", False)
     path = tmp_path / "quick.py"
@@ -136,7 +136,7 @@ def model_beside(folder: Path, size: int, name: str = "model", place: str = "") 
     return str(path)
 
 
-def test_each_folder_has_its_own_neighbors(tmp_path: Path) -> None:
+def test_each_folder_has_its_own_siblings(tmp_path: Path) -> None:
     before, known = set(sys.modules), list(sys.path)
     first, second = model_beside(tmp_path / "a", 3), model_beside(tmp_path / "b", 5)
     again = model_beside(tmp_path / "a", 3, "another")
@@ -160,5 +160,5 @@ def test_a_model_in_a_package_imports_as_the_package_does(tmp_path: Path, place:
     assert find_model(path)().variables["x"].size == 4
 
 
-def test_what_elections_have_in_common_is_no_election() -> None:
+def test_the_election_base_class_is_not_a_model() -> None:
     assert not {"identities", "both-ways"} & shipped().keys()

@@ -30,7 +30,7 @@ class Tickets(Model):
         return self.received < 3
 
 
-def test_a_run_can_be_told_with_the_numbers_that_nodes_really_have() -> None:
+def test_a_run_can_be_shown_with_absolute_counters() -> None:
     trace = check(Tickets, engine="bmc").verdict("goes on").trace
     assert trace is not None
     assert [str(step.step) for step in trace if step.rule.name == "on_ticket"] == [

@@ -78,7 +78,7 @@ class Ways(Model):
         return eventually(self.is_1)
 
 
-def test_always_and_the_invariant_say_the_same_before_the_horizon() -> None:
+def test_always_and_the_invariant_agree_before_the_horizon() -> None:
     run = ask(Request(Ways()))
     state, runs, loop = (run.verdict(name) for name in ("never 1", "always not 1", "comes to 1"))
     assert (state.outcome, runs.outcome, loop.outcome) == (VIOLATED, VIOLATED, VIOLATED)
@@ -97,7 +97,7 @@ class Waiting(Ways):
         within(self.x == 0)
 
 
-def test_a_step_that_leads_out_is_owed_like_any_other() -> None:
+def test_a_step_across_the_horizon_is_fair_like_any_other() -> None:
     assert ask(Request(Waiting())).verdict("comes to 1").outcome is HOLDS
 
 
@@ -120,7 +120,7 @@ class Ticking(Election):
 
 
 @pytest.mark.parametrize("engine", ["explorer", "bmc"])
-def test_where_only_faults_lead_out_a_state_is_at_rest(engine: str) -> None:
+def test_a_state_is_quiescent_if_only_faults_cross_the_horizon(engine: str) -> None:
     verdict = retold(ask(Request(Ticking(n=2), properties=["agreement"]), engine)).verdict("agreement")
     assert verdict.outcome is VIOLATED
 
@@ -142,7 +142,7 @@ class Sends(Model):
         self.term[i] = m
 
 
-def test_steps_are_not_told_apart_by_endless_numbers() -> None:
+def test_unbounded_counters_do_not_distinguish_steps() -> None:
     class Named(Sends):
         @temporal
         def comes(self) -> Formula:

@@ -64,7 +64,7 @@ def request(names: list[str]) -> Request:
     return Request(find_model(f"{__file__}:Dials")(), "model", names, 2 << 30, Deadline(100))
 
 
-def test_the_search_ends_when_diagrams_have_decided_all() -> None:
+def test_the_search_ends_when_bdds_have_decided_all() -> None:
     run = ask(request(["in range", "ends"]), "auto")
     for name in ("in range", "ends"):
         assert (run.verdict(name).outcome, run.verdict(name).engine) == (Outcome.HOLDS, "bdd")
@@ -72,7 +72,7 @@ def test_the_search_ends_when_diagrams_have_decided_all() -> None:
     assert any("decided by bdd" in note and "no capacity, confirmed by Z3" in note for note in run.notes)
 
 
-def test_it_stops_if_what_is_left_needs_more_states_than_will_fit(monkeypatch) -> None:
+def test_it_stops_if_open_properties_need_more_states_than_will_fit(monkeypatch) -> None:
     hear = auto.SideBySide._hear
     monkeypatch.setattr(
         auto.SideBySide, "_hear", lambda self, found: found.property == "no model error" or hear(self, found)
@@ -110,7 +110,7 @@ def at_work(monkeypatch, states: float, bytes_each: float, promising: range) -> 
 
 
 @pytest.mark.parametrize(("states", "bytes_each"), [(5e7, 12), (1e9, 0.3)])
-def test_diagrams_that_promise_nothing_give_way_to_an_explorer_that_will_fit(states, bytes_each, monkeypatch) -> None:
+def test_unpromising_bdds_yield_to_an_explorer_that_will_fit(states, bytes_each, monkeypatch) -> None:
     seen = at_work(monkeypatch, states, bytes_each, range(0))
     assert seen[3] == {"explorer", "bdd"}
     assert seen[10] == seen[40] == {"explorer"}
@@ -121,7 +121,7 @@ def test_all_work_if_the_states_will_not_fit(monkeypatch) -> None:
     assert at_work(monkeypatch, 1e9, 12, range(0))[10] == {"explorer", "bdd", "simulate"}
 
 
-def test_the_explorer_waits_while_diagrams_are_promising(monkeypatch) -> None:
+def test_the_explorer_waits_while_bdds_are_promising(monkeypatch) -> None:
     seen = at_work(monkeypatch, 5e7, 12, range(4, 20))
     assert (seen[15], seen[21], seen[30]) == ({"bdd"}, {"explorer", "bdd"}, {"explorer"})
 
@@ -153,7 +153,7 @@ def test_the_building_of_a_graph_ends_at_the_deadline() -> None:
 
 
 @pytest.mark.skipif(sys.platform != "linux", reason="elsewhere, threads have the priority of their process")
-def test_a_companion_gives_way_in_the_thread_of_its_solver() -> None:
+def test_a_worker_lowers_the_priority_of_its_solver_thread() -> None:
     program = """
 import os, signal
 from concurrent.futures import ThreadPoolExecutor

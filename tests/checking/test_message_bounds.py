@@ -89,14 +89,14 @@ def test_bounds_are_attained_by_runs_that_the_interpreter_counts() -> None:
                 assert count_of(bound.trace, cost.what.removeprefix("all ")) == bound.value
 
 
-def test_runs_in_vain_are_told_apart() -> None:
+def test_runs_without_a_leader_are_counted_separately() -> None:
     # by hand: of two nodes one goes down at once and the other stands alone: its message vanishes
     found = costs(ChangRoberts(n=2, identities=(1, 2), crashes=1))["messages"]
     assert (found.fewest_in_vain.value, found.fewest.value) == (1, 2)
     assert not costs(ChangRoberts(n=3))["messages"].most_in_vain.trace
 
 
-def test_what_has_no_bound_comes_with_a_loop() -> None:
+def test_an_unbounded_cost_comes_with_a_loop() -> None:
     found = costs(Resend())["all messages"]
     assert found.until == "only optional steps are enabled"
     assert found.most.unbounded and found.most.fair
@@ -105,7 +105,7 @@ def test_what_has_no_bound_comes_with_a_loop() -> None:
     assert bounds_of(counted(Resend()))["all messages"] == [1, "unbounded"]
 
 
-def test_an_unfair_loop_is_told_from_a_fair_one() -> None:
+def test_fair_and_unfair_loops_are_distinguished() -> None:
     steps = costs(Ties())["all steps"]
     assert steps.most.unbounded and steps.most.fair
     assert costs(Resend(losses=UNLIMITED))["all steps"].most.fair

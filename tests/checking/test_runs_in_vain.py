@@ -76,7 +76,7 @@ def source(bound: str) -> str:
 
 
 @pytest.mark.parametrize(("bound", "needed", "breaks"), list(product(BOUNDS, (1, 5), (False, True))))
-def test_it_is_unknown_exactly_if_no_room_would_help(bound, needed, breaks):
+def test_unknown_exactly_if_wider_bounds_would_not_help(bound, needed, breaks):
     run = check(define(source(bound))["Tries"], engine="explorer", needed=needed, breaks=breaks)
     for k, claim in enumerate((*OWED, *NOT_OWED)):
         verdict = run.verdict(f"p{k}")
@@ -116,5 +116,5 @@ class Once(RaftLog):
 
 
 @pytest.mark.full
-def test_no_progress_is_owed_without_a_majority_of_the_members():
+def test_no_progress_is_required_without_a_majority_of_the_members():
     assert check("raft-members", n=3, members=2, crashes=1, early_timeouts=0, properties="progress").holds

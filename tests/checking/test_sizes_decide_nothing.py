@@ -42,7 +42,7 @@ CLAIMS = ["{size} < {limit}", "{size} / {limit} < 1", "{size} % {limit} == {size
 
 
 @pytest.mark.parametrize("engine", ["explorer", "bmc", "induction", "pdr", "bdd"])
-def test_a_search_with_too_little_room_proves_nothing(engine):
+def test_a_search_with_too_small_sizes_proves_nothing(engine):
     rng = Random(engine)
     for declaration, grow, size in GROWING:
         claim = rng.choice(CLAIMS).format(size=size, limit=rng.randint(8, 40))

@@ -125,7 +125,7 @@ def test_a_size_that_is_given_binds_and_the_error_names_the_one_that_is_needed()
         assert needed in reason
 
 
-def test_nothing_is_said_of_sizes_that_are_given():
+def test_given_sizes_are_not_reported():
     assert check(burst(count=2, number=Range(9), room=2)).sizes == ()
 
 
@@ -166,7 +166,7 @@ class Heartbeat(Model):
         pass
 
 
-def test_a_number_that_grows_forever_is_named_and_violations_are_told():
+def test_a_number_that_grows_forever_is_named_and_violations_are_reported():
     run = check(Terms)
     assert len(run.violated["small"].trace) == 11
     assert run.verdict("positive").outcome is run.verdict("no model error").outcome is Outcome.UNKNOWN
@@ -203,7 +203,7 @@ def test_a_number_with_a_distant_bound_does_not_grow_forever(most):
     assert run.holds and run.figures.states == most + 1
 
 
-def test_initial_values_and_literals_get_room():
+def test_sizes_cover_initial_values_and_literals():
     class Large(Model):
         x = Var(int, initial=-100)
         queue = Fifo(int, initial=[9] * 6)
@@ -221,7 +221,7 @@ def test_initial_values_and_literals_get_room():
     assert run.holds and run.figures.states == 2
 
 
-def test_what_would_depend_on_a_size_is_refused():
+def test_size_dependent_code_is_refused():
     with pytest.raises(ModelMistake, match="parameter x"):
         rule(x=int)(lambda self, x: None)
     with pytest.raises(ModelMistake, match="keys of a Map"):

@@ -56,7 +56,7 @@ def verdict(model: Model, name: str) -> Verdict:
     return run(model, name).verdict(name)
 
 
-def test_a_link_that_loses_for_ever_need_not_deliver() -> None:
+def test_a_link_that_loses_forever_need_not_deliver() -> None:
     found = verdict(Resend(), "arrives")
     assert found.outcome is Outcome.VIOLATED
     assert found.trace is not None
@@ -75,23 +75,23 @@ class Heir(Election):
         return 0
 
 
-def test_what_is_there_from_the_start_need_not_come() -> None:
+def test_a_goal_that_holds_initially() -> None:
     found = verdict(Heir(n=2, crashes=1), "termination")
     assert (found.outcome, found.vacuous) == (Outcome.HOLDS, "elected is true in every initial state")
 
 
-def test_a_strongly_fair_link_delivers_what_is_sent_again_and_again() -> None:
+def test_a_strongly_fair_link_delivers_messages_sent_infinitely_often() -> None:
     assert verdict(ResendStrongly(), "arrives").outcome is Outcome.HOLDS
 
 
 @pytest.mark.parametrize("order", [FIFO, ANY])
-def test_strong_fairness_is_owed_to_each_message(order: Order) -> None:
+def test_strong_fairness_applies_to_each_message(order: Order) -> None:
     # a run in which every PONG arrives and every PING is lost is not fair to PING
     assert verdict(Alternate(order=order), "both arrive").outcome is Outcome.HOLDS
 
 
 @pytest.mark.parametrize("order", [FIFO, ANY])
-def test_weak_fairness_is_owed_to_each_message(order: Order) -> None:
+def test_weak_fairness_applies_to_each_message(order: Order) -> None:
     # the link is never empty, but no message stays on it until it is taken
     assert verdict(Refresh(order=order), "arrives").outcome is Outcome.VIOLATED
 
@@ -103,7 +103,7 @@ def test_faults_may_be_assumed_to_stop() -> None:
         verdict(Resend(losses=0), "arrives if losses stop")
 
 
-def test_no_message_is_overtaken_for_ever() -> None:
+def test_no_message_is_overtaken_forever() -> None:
     assert verdict(Overtaking(), "arrives").outcome is Outcome.HOLDS
     assert verdict(Overtaking(order=ANY), "arrives").outcome is Outcome.HOLDS
 
@@ -117,7 +117,7 @@ def test_fairness_groups_are_links_or_messages_of_unordered_links() -> None:
     assert groups["any"] == (Kind.WEAK,) * 4  # ping, pong, PING on the link, PONG on the link
 
 
-def test_who_owes_nothing_may_rest_for_ever_and_faults_do_not_come_to_help() -> None:
+def test_a_run_without_fair_steps_may_stutter_and_faults_do_not_help() -> None:
     found = verdict(Lazy(), "done")
     assert found.outcome is Outcome.VIOLATED
     assert found.trace is not None and len(found.trace) == 0 and found.trace.loop_start == 0
@@ -133,7 +133,7 @@ def test_termination_does_not_rely_on_crashes() -> None:
     assert "only faults are enabled" in found.reason
 
 
-def test_ties_for_ever() -> None:
+def test_infinitely_many_ties() -> None:
     found = verdict(Ties(), "decided")
     assert found.outcome is Outcome.VIOLATED
     assert found.trace is not None and found.trace.loop_start == 0 and len(found.trace) == 3
@@ -141,12 +141,12 @@ def test_ties_for_ever() -> None:
     assert verdict(Ties(), "never too late").outcome is Outcome.HOLDS
 
 
-def test_drawn_values_do_not_tell_fairness_groups_apart() -> None:
+def test_random_choices_do_not_split_fairness_groups() -> None:
     fairness = RunGraph(explore(Request(Ties(), memory=MEMORY), ())).fairness
     assert len(fairness.kinds) == 3  # a draw of each node, and the judge
 
 
-def test_empty_reasons() -> None:
+def test_vacuity() -> None:
     found = run(Empty(), "answered", "fills", "stays full")
     assert [one.outcome for one in found.verdicts[1:]] == [Outcome.HOLDS] * 3
     assert "never true" in (found.verdict("answered").vacuous or "")
@@ -154,7 +154,7 @@ def test_empty_reasons() -> None:
     assert found.verdict("stays full").vacuous is None
 
 
-def test_what_is_left_out_is_noted() -> None:
+def test_skipped_properties_are_noted() -> None:
     found = run(Empty(), "only for many")
     assert [one.property for one in found.verdicts] == ["no model error"]
     assert found.left_out == {"only for many": "it counts to two only"}
@@ -169,13 +169,13 @@ def test_a_predicate_that_cannot_be_evaluated_is_a_model_error_of_its_property()
     assert found.position is not None and found.position.file.endswith("runs.py")
 
 
-def test_recovery_is_asked_where_nodes_crash() -> None:
+def test_recovery_is_checked_if_nodes_crash() -> None:
     assert "recovery" not in [one.property for one in run(ChangRoberts(n=2)).verdicts]
     found = run(ChangRoberts(n=2, crashes=1), "recovery").verdict("recovery")
     assert found.outcome is Outcome.VIOLATED
 
 
-def test_recovery_says_nothing_where_no_leader_crashes() -> None:
+def test_recovery_is_vacuous_if_no_leader_crashes() -> None:
     class Alone(ChangRoberts):
         """Nobody stands, so that nobody leads: a crash of the leader is not possible."""
 
@@ -405,13 +405,13 @@ class Silent(Election):
         return i if self.is_leader(i) else None
 
 
-def test_what_comes_nowhere_before_the_horizon_is_unknown() -> None:
+def test_a_goal_unreached_before_the_horizon_is_unknown() -> None:
     verdict = run(Silent(n=2), "no dead end").verdict("no dead end")
     assert verdict.outcome is Outcome.UNKNOWN
     assert verdict.reason.startswith("from the start, no run reaches 'agreed' before the horizon")
 
 
-def test_what_bounded_search_says_up_to_the_horizon() -> None:
+def test_bounded_search_up_to_the_horizon() -> None:
     class Bidding(Model):
         bid = Var(Range(4))
 

@@ -73,13 +73,13 @@ class Endless(Bounded):
         self.x += 2
 
 
-def test_what_is_not_reached_in_a_part_of_a_model_is_unknown():
+def test_a_goal_unreached_in_a_partial_search_is_unknown():
     assert [one.outcome for one in check(Bounded).verdicts[1:]] == [Outcome.HOLDS, Outcome.UNKNOWN]
     assert {one.outcome for one in check(Endless).verdicts} == {Outcome.UNKNOWN}
     assert check(Bounded, engine="simulate").verdict("far").outcome is Outcome.UNKNOWN
 
 
-def test_a_proof_for_every_n_says_nothing_of_a_witness():
+def test_a_proof_for_every_n_does_not_decide_a_witness():
     class Never(Election):
         leads = Map(Election.Node, bool)
 

@@ -55,19 +55,19 @@ def test_a_file_that_has_been_edited_is_read_again(tmp_path: Path) -> None:
     assert states() == 6
 
 
-def test_what_is_not_decided_does_not_hold() -> None:
+def test_an_unknown_result_does_not_hold() -> None:
     with pytest.raises(AssertionError, match="termination: unknown"):
         assert_holds(ChangRoberts, "termination", n=2, engine="pdr")
 
 
-def test_who_forgets_to_ask_whether_it_holds_is_told() -> None:
+def test_using_a_result_as_a_boolean_is_reported() -> None:
     run = check("bully", n=2, losses=1, properties="uniqueness")
     for answer in (run, run.verdict("uniqueness")):
         with pytest.raises(UsageError, match="is neither true nor false"):
             assert answer
 
 
-def test_a_test_of_what_cannot_be_asked_fails() -> None:
+def test_a_test_of_an_inapplicable_property_fails() -> None:
     with pytest.raises(AssertionError, match="recovery is not checked: no node can crash"):
         assert_holds(ChangRoberts, "recovery", n=2)
     assert_holds(ChangRoberts, n=2)
@@ -103,7 +103,7 @@ def test_any_number_of_faults() -> None:
         (ChangRoberts, {"depth": 3}, r"depth is an option of an engine: write options=\{'depth': 3\}"),
     ],
 )
-def test_a_question_that_makes_no_sense(model: Any, said: dict[str, Any], words: str) -> None:
+def test_an_invalid_request(model: Any, said: dict[str, Any], words: str) -> None:
     with pytest.raises(UsageError, match=words):
         check(model, **said)
 
@@ -113,7 +113,7 @@ def test_options_are_written_as_on_a_command_line(tmp_path: Path) -> None:
     assert check(ChangRoberts, n=2, seconds=float("inf")).holds
 
 
-def test_who_chooses_the_explorer_gets_it_alone(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_choosing_the_explorer_runs_it_alone(monkeypatch: pytest.MonkeyPatch) -> None:
     asked = []
     real = ask.ask
     monkeypatch.setattr(ask, "ask", lambda request, name: asked.append(name) or real(request, name))

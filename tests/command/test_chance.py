@@ -36,6 +36,6 @@ def test_what_belongs_together(capsys: pytest.CaptureFixture[str]) -> None:
     assert "--chances" in capsys.readouterr().err
 
 
-def test_who_has_too_little_memory_is_told(capsys: pytest.CaptureFixture[str]) -> None:
+def test_too_little_memory_is_reported(capsys: pytest.CaptureFixture[str]) -> None:
     assert main(["chance", "randomized", "n=3", "--memory", "2M"]) == DIFFERENT
     assert "nothing is known of probabilities: out of memory" in capsys.readouterr().out

@@ -31,7 +31,7 @@ def test_a_folder_stands_for_its_suites(
     assert "300 shipped configurations" in told and "(mine.toml, ...): conclave check ." in told
 
 
-def test_a_failure_says_what_to_do(
+def test_a_failure_suggests_a_remedy(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
     monkeypatch.chdir(tmp_path)
@@ -52,7 +52,7 @@ def test_a_failure_says_what_to_do(
     assert "say why in because" in out and "record them" not in out
 
 
-def test_what_a_suite_recorded_before_it_was_called_vacuous(
+def test_a_suite_recorded_before_vacuity_detection(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
     """Earlier versions did not say that there is a leader from the start: their suites go on as they are."""
@@ -68,7 +68,7 @@ def test_what_a_suite_recorded_before_it_was_called_vacuous(
     assert "termination: expected holds, found that it holds only vacuously" in capsys.readouterr().out
 
 
-def test_an_interruption_says_how_to_continue(capsys: pytest.CaptureFixture[str]) -> None:
+def test_an_interruption_explains_how_to_continue(capsys: pytest.CaptureFixture[str]) -> None:
     with pytest.raises(KeyboardInterrupt), Counter(307) as counter:
         counter.show(120)
         raise KeyboardInterrupt
@@ -81,6 +81,6 @@ def test_units_of_times(text: str, seconds: float) -> None:
 
 
 @pytest.mark.parametrize("text", ["", "0", "-3", "ten", "5 parsecs", "1m30s"])
-def test_what_is_no_time(text: str) -> None:
+def test_invalid_durations(text: str) -> None:
     with pytest.raises(UsageError, match="--budget takes a time"):
         parse_duration(text, "--budget")

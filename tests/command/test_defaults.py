@@ -31,7 +31,7 @@ def test_suites_are_found_from_anywhere(project: Path, capsys: pytest.CaptureFix
     assert result["suite"] == "mine"
 
 
-def test_who_names_no_suite_is_told_whose_are_checked(capsys: pytest.CaptureFixture[str]) -> None:
+def test_the_default_suites_are_announced(capsys: pytest.CaptureFixture[str]) -> None:
     assert main(["check", "--only", "bully two nodes, no faults"]) == 0
     assert capsys.readouterr().out.startswith("Checking 1 shipped configuration.")
     assert main(["check", "bully", "--only", "two nodes, no faults"]) == 0
@@ -58,7 +58,7 @@ def test_the_command_line_counts(project: Path, capsys: pytest.CaptureFixture[st
         ("[[tool.conclave.suites]]", "suites = [{}]; it is a list of suites"),
     ],
 )
-def test_mistakes_are_told_with_their_place(
+def test_errors_are_reported_with_their_location(
     project: Path, capsys: pytest.CaptureFixture[str], text: str, message: str
 ) -> None:
     say(project, text)

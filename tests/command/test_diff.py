@@ -59,13 +59,13 @@ def repository(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     return file
 
 
-def test_what_is_seen_has_not_changed(repository: Path, capsys: pytest.CaptureFixture[str]) -> None:
+def test_unchanged_observable_behavior(repository: Path, capsys: pytest.CaptureFixture[str]) -> None:
     repository.write_text(MODEL.replace("x", "so_far").replace("def count", "def one_more"))
     assert main(["diff", "main:counter.py:Counter", "counter.py:Counter"]) == EXPECTED
     assert "same" in capsys.readouterr().out
 
 
-def test_what_has_changed_since_a_commit(repository: Path, capsys: pytest.CaptureFixture[str], tmp_path: Path) -> None:
+def test_changes_since_a_commit(repository: Path, capsys: pytest.CaptureFixture[str], tmp_path: Path) -> None:
     assert main(["diff", "--since", "main"]) == EXPECTED
     assert "no model and no suite has changed" in capsys.readouterr().out
     repository.write_text(MODEL.replace("Param(3)", "Param(4)"))
@@ -121,7 +121,7 @@ def test_a_run_that_breaks_two_properties_is_drawn_once(repository: Path, capsys
     assert "  small and still small are violated in the new version:\n" in capsys.readouterr().out
 
 
-def test_variables_are_seen_if_asked_for(repository: Path, capsys: pytest.CaptureFixture[str]) -> None:
+def test_variables_are_observed_on_request(repository: Path, capsys: pytest.CaptureFixture[str]) -> None:
     repository.write_text(MODEL.replace("self.x += 1", "self.x += 3"))
     words = ["diff", "main:counter.py:Counter", "counter.py"]
     assert main(words) == EXPECTED

@@ -132,7 +132,7 @@ def test_a_change_is_found(
         assert "small: holds → violated in 3 steps" in capsys.readouterr().out
 
 
-def test_what_has_not_changed_is_not_compared_and_no_script_is_run(capsys: pytest.CaptureFixture[str]) -> None:
+def test_unchanged_models_are_not_compared_and_no_script_is_run(capsys: pytest.CaptureFixture[str]) -> None:
     script = "import conclave\nclass Job(dict): pass\nopen('ran', 'w')"
     other = "from django import Model\nclass Row(Model): pass"
     commit({**LAYOUTS["beside"], "other.py": LIMIT + CLASS, "script.py": script, "rows.py": other})

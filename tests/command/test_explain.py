@@ -79,7 +79,7 @@ def test_a_step_that_cannot_be_read_is_named(logs: list[str], capsys: pytest.Cap
         ("nothing", "a.log cannot be read"),
     ],
 )
-def test_what_cannot_be_read(logs: list[str], capsys: pytest.CaptureFixture[str], line: str, words: str) -> None:
+def test_unreadable_logs(logs: list[str], capsys: pytest.CaptureFixture[str], line: str, words: str) -> None:
     Path("a.log").write_text(line)
     assert main(["explain", "raft", *logs]) == 2
     assert words in capsys.readouterr().err
@@ -121,7 +121,7 @@ def test_a_log_that_is_empty_still_is_waited_for(logs: list[str], capsys: pytest
     assert "c.log:1" in told.out
 
 
-def test_from_where_on_is_told(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+def test_the_start_of_the_explanation_is_reported(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     files = [ETCD / "a.log", ETCD / "b.log", tmp_path / "c.log"]
     files[-1].write_text("\n".join((ETCD / "c.log").read_text().splitlines()[6:]) + "\n")
     assert main(["explain", "raft", *map(str, files)]) == 0

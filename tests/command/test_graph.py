@@ -24,7 +24,7 @@ def test_files_for_other_tools(tmp_path: Path, capsys: pytest.CaptureFixture[str
     assert "4 nodes" in capsys.readouterr().out  # nobody leads yet, and one for each possible leader
 
 
-def test_what_cannot_be_written(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+def test_unwritable_output(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     assert main(["graph", "chang-roberts", "--output", str(tmp_path / "graph.pdf")]) == 2
     assert "must be one of .svg, .png, .graphml, .dot, .aut" in capsys.readouterr().err
     assert main(["graph", "chang-roberts", "n=5", "--most", "100", "--output", str(tmp_path / "graph.svg")]) == 2

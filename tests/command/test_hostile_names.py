@@ -71,7 +71,7 @@ def test_a_file_that_cannot_be_read(text: bytes, remedy: str, folder: Path, caps
     assert remedy in capsys.readouterr().err
 
 
-def test_a_suite_tells_why_as_a_run_does(folder: Path, capsys: pytest.CaptureFixture[str]) -> None:
+def test_a_suite_reports_the_reason_as_a_run_does(folder: Path, capsys: pytest.CaptureFixture[str]) -> None:
     words = ["n=2", "crashes=1", "restarts=1"]
     parameters = ", ".join(words)
     (folder / "bully.toml").write_text(f'model = "bully"\n[[configuration]]\nparameters = {{ {parameters} }}\n')

@@ -25,7 +25,7 @@ def test_mistakes_are_listed_and_run_by_name(capsys: pytest.CaptureFixture[str])
     assert list(run["properties"]) == ["no model error", "uniqueness"]
 
 
-def test_it_says_what_can_be_proved_for_every_n(capsys: pytest.CaptureFixture[str]) -> None:
+def test_it_lists_the_models_that_every_n_can_translate(capsys: pytest.CaptureFixture[str]) -> None:
     main(["list", "chang-roberts", "--every-n"])
     assert "can be translated" in capsys.readouterr().out
     main(["list", "raft-members", "--every-n"])

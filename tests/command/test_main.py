@@ -24,7 +24,7 @@ def conclave(*words: str, **options: object) -> subprocess.Popen[str]:
     return subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True)
 
 
-def test_run_prints_verdicts_and_figures(capsys: pytest.CaptureFixture[str]) -> None:
+def test_run_prints_verdicts_and_statistics(capsys: pytest.CaptureFixture[str]) -> None:
     assert main(["run", "chang-roberts", "n=4"]) == 0
     out = capsys.readouterr().out
     assert "✓ uniqueness" in out
@@ -46,7 +46,7 @@ def test_run_as_json(capsys: pytest.CaptureFixture[str]) -> None:
     }
 
 
-def test_run_tells_the_counterexample(capsys: pytest.CaptureFixture[str]) -> None:
+def test_run_prints_the_counterexample(capsys: pytest.CaptureFixture[str]) -> None:
     assert main(["run", f"{COIN}:Greedy", "n=2", "--property", "uniqueness", "--all"]) == 1
     out = capsys.readouterr().out
     assert "uniqueness: violated" in out
@@ -98,9 +98,7 @@ def test_list(capsys: pytest.CaptureFixture[str]) -> None:
         (["check", "ring", "--property", "uniqueness", "--record"], "leave --property out"),
     ],
 )
-def test_mistakes_of_usage_are_told_without_a_traceback(
-    words: list[str], message: str, capsys: pytest.CaptureFixture[str]
-) -> None:
+def test_usage_errors_have_no_traceback(words: list[str], message: str, capsys: pytest.CaptureFixture[str]) -> None:
     assert main(words) == 2
     captured = capsys.readouterr()
     assert message in captured.err and "Traceback" not in captured.err
@@ -127,7 +125,7 @@ def test_options_may_stand_anywhere_after_the_command(capsys: pytest.CaptureFixt
     assert json.loads(capsys.readouterr().out)["parameters"] == {"n": "2"}
 
 
-def test_a_model_that_exits_is_told_of(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+def test_a_model_that_exits_is_reported(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     path = tmp_path / "mine.py"
     path.write_text(
         "from conclave import Model, Range, Var, rule\n\n\nclass Mine(Model):\n"
@@ -154,7 +152,7 @@ def test_check_compares_and_fails_on_a_difference(tmp_path: Path, capsys: pytest
     assert result["as_expected"] and result["states"] == 150
 
 
-def test_what_ends_early_is_not_recorded(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+def test_an_incomplete_check_is_not_recorded(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     (tmp_path / "mine.py").write_text(
         "from conclave import Model, Range, Var, rule\n\n\nclass Mine(Model):\n"
         "    x = Var(Range(3))\n\n    @rule\n    def go(self) -> None:\n        self.x = 5\n"
@@ -167,7 +165,7 @@ def test_what_ends_early_is_not_recorded(tmp_path: Path, capsys: pytest.CaptureF
     assert suite.read_text() == before
 
 
-def test_what_cannot_be_checked_is_a_mistake(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+def test_an_uncheckable_configuration_is_an_error(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     suite = tmp_path / "mine.toml"
     suite.write_text('model = "missing.py"\n[[configuration]]\nname = "three"\n')
     assert main(["check", str(suite)]) == 2
@@ -179,7 +177,7 @@ def test_the_memory_limit_ends_a_run_as_unknown(capsys: pytest.CaptureFixture[st
     assert "out of memory after" in capsys.readouterr().out
 
 
-def test_an_interrupted_run_says_how_far_it_came() -> None:
+def test_an_interrupted_run_reports_its_progress() -> None:
     words = ["run", "chang-roberts", "n=17", "identities=" + ",".join(str(3 * i % 17 + 1) for i in range(17))]
     script = (
         "import os, signal, sys, threading\n"
@@ -206,7 +204,7 @@ def test_a_run_that_was_interrupted_is_not_as_expected(
     assert "messages and steps were not counted: interrupted" in capsys.readouterr().out
 
 
-def test_what_was_found_is_told_when_the_interrupt_comes_after_it(
+def test_results_are_printed_after_a_late_interrupt(
     monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
     """Between the search and its verdicts: the states are known, and nothing more is looked for."""
@@ -264,12 +262,12 @@ def interrupted_at_exit(words: list[str], before: str = "") -> subprocess.Comple
     return subprocess.run([sys.executable, "-c", script], capture_output=True, text=True, timeout=60)
 
 
-def test_an_interrupt_when_all_is_said_changes_nothing() -> None:
+def test_an_interrupt_after_all_output_changes_nothing() -> None:
     done = interrupted_at_exit(["list"])
     assert (done.returncode, done.stderr) == (0, "")
 
 
-def test_a_second_interrupt_on_the_way_out_changes_nothing() -> None:
+def test_a_second_interrupt_during_exit_changes_nothing() -> None:
     interrupt = "def stop(*_):\n    raise KeyboardInterrupt\nmain.parser = stop"
     done = interrupted_at_exit(["list"], interrupt)
     assert (done.returncode, done.stderr) == (1, "conclave: interrupted\n")
@@ -303,7 +301,7 @@ def test_a_reader_that_goes_away_is_no_error() -> None:
 
 
 @pytest.mark.skipif(not Path("/dev/full").exists(), reason="needs a device that is always full")
-def test_an_output_that_is_full_is_told() -> None:
+def test_a_full_disk_is_reported() -> None:
     with open("/dev/full", "w") as full:
         command = [sys.executable, "-m", "conclave.command.main", "list"]
         done = subprocess.run(command, stdout=full, stderr=subprocess.PIPE, text=True, timeout=60)

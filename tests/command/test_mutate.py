@@ -49,7 +49,7 @@ def file(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     return found
 
 
-def test_what_nobody_would_notice(file: Path, capsys: pytest.CaptureFixture[str]) -> None:
+def test_surviving_mutants(file: Path, capsys: pytest.CaptureFixture[str]) -> None:
     file.with_suffix(".toml").write_text(SUITE)
     assert main(["mutate", "counter.py"]) == DIFFERENT
     out = capsys.readouterr().out

@@ -96,7 +96,7 @@ def test_a_failure_shows_the_run_and_other_processes_find_the_same(project: pyte
     assert str(failures["two in a hurry"]).startswith("uniqueness: expected holds, found violated")
 
 
-def test_a_claim_that_fails_in_a_test_shows_the_test_and_the_run(project: pytest.Pytester) -> None:
+def test_a_failing_assertion_shows_the_test_and_the_run(project: pytest.Pytester) -> None:
     text = "from conclave import assert_holds\ndef test_it():\n    assert_holds('bully', 'uniqueness', n=2, losses=1)\n"
     project.makepyfile(test_mine=text)
     result = project.runpytest("test_mine.py")

@@ -80,7 +80,7 @@ def test_a_new_property_that_holds_is_none() -> None:
     assert check() == EXPECTED
 
 
-def test_what_is_recorded_is_not_called_a_failure(capsys: pytest.CaptureFixture[str]) -> None:
+def test_a_recorded_difference_is_not_a_failure(capsys: pytest.CaptureFixture[str]) -> None:
     Path("first.py").write_text(MODEL.replace("< 2", "< 1"))
     assert check("--record") == EXPECTED
     out = capsys.readouterr().out

@@ -63,7 +63,9 @@ def test_everything_has_all_of_them_step_by_step(bully: Run, capsys: pytest.Capt
     assert "more violation" not in out
 
 
-def test_what_was_told_during_the_search_is_not_repeated(bully: Run, capsys: pytest.CaptureFixture[str]) -> None:
+def test_counterexamples_printed_during_the_search_are_not_repeated(
+    bully: Run, capsys: pytest.CaptureFixture[str]
+) -> None:
     show_run(bully, told=["uniqueness"])
     out = capsys.readouterr().out
     assert "✗ uniqueness" in out
@@ -80,7 +82,7 @@ def test_verdicts_stay_in_sight_on_a_terminal(
     assert out.index("Why: ") < out.index("✗ uniqueness") < out.index("5 more violations")
 
 
-def test_a_property_of_the_model_itself_is_told_by_its_variables(capsys: pytest.CaptureFixture[str]) -> None:
+def test_a_property_of_the_model_itself_is_shown_with_its_variables(capsys: pytest.CaptureFixture[str]) -> None:
     """Lanes show who leads, and nothing of what a model says besides."""
     show_run(check(Jobs, n=2))
     out = capsys.readouterr().out
@@ -107,7 +109,7 @@ def test_a_violation_comes_before_a_model_error(capsys: pytest.CaptureFixture[st
 RUNS = Path(__file__).parents[1] / "examples" / "runs.py"
 
 
-def test_a_lasso_is_told_with_its_reason(capsys: pytest.CaptureFixture[str]) -> None:
+def test_a_lasso_is_shown_with_its_reason(capsys: pytest.CaptureFixture[str]) -> None:
     assert main(["run", f"{RUNS}:Ties", "--property", "decided"]) == 1
     out = capsys.readouterr().out
     assert "decided         violated in a loop of 3" in out
@@ -145,7 +147,7 @@ def test_bounds_as_json(capsys: pytest.CaptureFixture[str]) -> None:
     }
 
 
-def test_lengths_in_words() -> None:
+def test_format_of_lengths() -> None:
     model = Lazy()
     start = next(model.initial_states())
     assert length_in_words(replay(model, start, [])) == "0 steps"

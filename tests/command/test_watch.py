@@ -70,7 +70,7 @@ def test_a_check_begins_again_whenever_a_file_is_saved(tmp_path: Path) -> None:
         process.communicate()
 
 
-def test_what_cannot_begin_again_is_refused(capsys: pytest.CaptureFixture[str]) -> None:
+def test_incompatible_options_are_refused(capsys: pytest.CaptureFixture[str]) -> None:
     assert main(["run", "bully", "--watch", "--json"]) == 2
     assert main(["check", "bully", "--watch", "--record"]) == 2
     assert capsys.readouterr().err.count("do not go together") == 2

@@ -1,4 +1,4 @@
-"""The entry point to all engines: ``ask`` checks the options, enforces the deadline and finds open sizes."""
+"""The entry point to all engines: validates the options, enforces the deadline and resolves open sizes."""
 
 from __future__ import annotations
 
@@ -18,28 +18,28 @@ from conclave.runs.verdict import Run
 
 
 def ask(request: Request, name: str = EXPLORER) -> Run:
-    """What an engine answers; by the deadline of the request, whatever it is doing then.
+    """Run the engine ``name`` and return its result, at the latest by the request's deadline.
 
-    Raises ``UsageError`` for an engine or an option that there is not, and as ``Engine.answer`` does.
+    Raise ``UsageError`` for an unknown engine or option. Exceptions of ``Engine.check`` propagate.
     """
-    known = engines()
-    if name not in known:
-        raise UsageError(f"there is no engine {name}: there are {', '.join(known)}")
-    engine = known[name]
-    for option in request.options.keys() - {one.name for one in engine.options}:
-        able = [one.name for one in known.values() if option in {other.name for other in one.options}]
-        whose = f"it is for --engine {' or '.join(able)}" if able else "there is no such option"
-        raise UsageError(f"--{option.replace('_', '-')} does not work with --engine {name}: {whose}")
+    available = engines()
+    if name not in available:
+        raise UsageError(f"there is no engine {name}: there are {', '.join(available)}")
+    engine = available[name]
+    for option in request.options.keys() - {opt.name for opt in engine.options}:
+        supporting = [e.name for e in available.values() if option in {opt.name for opt in e.options}]
+        hint = f"it is for --engine {' or '.join(supporting)}" if supporting else "there is no such option"
+        raise UsageError(f"--{option.replace('_', '-')} does not work with --engine {name}: {hint}")
     try:
         with time_limit(request.deadline):
-            run = _with_open(request, name, in_one_piece(lambda: answer_of(request, name)))
-    except GaveUp as problem:  # where nobody expected that time could run out
-        run = nothing_known(request, name, f"{problem}; give more with --seconds")
-    return replace(run, warnings=distinct([*run.warnings, *warnings_of(request.model, run.model)]))
+            result = _with_open(request, name, in_one_piece(lambda: answer_of(request, name)))
+    except GaveUp as problem:  # the deadline passed at a point where the engine does not handle it
+        result = nothing_known(request, name, f"{problem}; give more with --seconds")
+    return replace(result, warnings=distinct([*result.warnings, *warnings_of(request.model, result.model)]))
 
 
 def answer_of(request: Request, name: str) -> Run:
-    """What an engine says, once the sizes that the author has left open suffice."""
+    """Run an engine, enlarging the model's open sizes until they suffice."""
     _ = request.chosen  # a model that is refined brings its sizes along
     if request.finds_sizes and has_tables(request.model):
         from conclave.checking.actor_verdicts import answer_about_actors
@@ -52,13 +52,13 @@ def answer_of(request: Request, name: str) -> Run:
     return with_found_sizes(request, name)
 
 
-def _with_open(request: Request, name: str, run: Run) -> Run:
-    """An answer that calls unknown what the engine has said nothing of: silence is no consent."""
-    told = {one.property for one in run.verdicts} | run.left_out.keys()
+def _with_open(request: Request, name: str, result: Run) -> Run:
+    """Add an "unknown" verdict for each property that the engine skipped, so that it cannot pass unnoticed."""
+    covered = {verdict.property for verdict in result.verdicts} | result.left_out.keys()
     if not request.chosen.errors:
-        told.add(NO_MODEL_ERROR.name)
-    asked = {one.name for one in request.chosen.states} | {one.name for one, _ in request.chosen.temporal}
-    if {NO_MODEL_ERROR.name, *asked} <= told:
-        return run
-    every = nothing_known(request, name, f"--engine {name} cannot check this property; use --engine {EXPLORER}")
-    return replace(run, verdicts=(*run.verdicts, *(one for one in every.verdicts if one.property not in told)))
+        covered.add(NO_MODEL_ERROR.name)
+    requested = {p.name for p in request.chosen.states} | {p.name for p, _ in request.chosen.temporal}
+    if {NO_MODEL_ERROR.name, *requested} <= covered:
+        return result
+    unknown = nothing_known(request, name, f"--engine {name} cannot check this property; use --engine {EXPLORER}")
+    return replace(result, verdicts=(*result.verdicts, *(v for v in unknown.verdicts if v.property not in covered)))

@@ -1,4 +1,4 @@
-"""Certificates, written to files, with what is needed to find the model again."""
+"""Writes certificates to files, together with the name and parameters that identify the model."""
 
 from __future__ import annotations
 
@@ -20,52 +20,51 @@ if TYPE_CHECKING:
     from conclave.smt.result import SymbolicResult
 
 SIZE = "size:"
-"""Stands before the name of a size that was found, among the parameters in a certificate."""
+"""Marks an open size among the parameters of a certificate."""
 
 
 def write_certificate(
-    path: Path, name: str, model: Model, one: Property, goal: Callable[[], Goal], found: SymbolicResult
+    path: Path, name: str, model: Model, prop: Property, goal: Callable[[], Goal], result: SymbolicResult
 ) -> str:
-    """Write the certificate of a proof; where there is none to write, nothing is, and the answer says why.
+    """Write the certificate of a proof. Return "", or the reason why there is no certificate.
 
-    name: by which the model can be found. goal: asked only where there is something to write, since to make it may take
-    long. Raises ``UsageError`` where the file cannot be written.
+    name: the name under which the model can be loaded.
+    goal: builds the proof goal. That may be slow, so it is called only if there is a certificate.
     """
     from conclave.runs.verdict import Outcome
     from conclave.smt.certificate import Origin, certificate
 
-    if found.outcome is not Outcome.HOLDS:
-        return f"no certificate is written: {one.name} is not proved"
-    if found.invariant is None:
-        return f"no certificate is written: the proof of {one.name} is not an inductive invariant"
-    words = tuple(f"{parameter}={value}" for parameter, value in shown_parameters(model).items())
-    words += tuple(f"{SIZE}{size}={value}" for size, value in enlarged(model).items())
-    put_certificate(path, certificate(goal(), found.invariant, Origin(name, words, one.name)))
+    if result.outcome is not Outcome.HOLDS:
+        return f"no certificate is written: {prop.name} is not proved"
+    if result.invariant is None:
+        return f"no certificate is written: the proof of {prop.name} is not an inductive invariant"
+    settings = tuple(f"{parameter}={value}" for parameter, value in shown_parameters(model).items())
+    settings += tuple(f"{SIZE}{size}={value}" for size, value in enlarged(model).items())
+    put_certificate(path, certificate(goal(), result.invariant, Origin(name, settings, prop.name)))
     return ""
 
 
 def parameters_of(model: Model) -> dict[str, str]:
-    """The parameters that a proof for every number of nodes is about: all others."""
+    """Return the parameters that stay fixed in a proof for every number of nodes."""
     return {name: value for name, value in shown_parameters(model).items() if name != "n"}
 
 
-def write_proof(path: Path | None, request: Request, about: str, text: Callable[[Origin], str]) -> list[str]:
-    """Write the certificate of a proof for every number of nodes, if that is asked for; a note that says so."""
+def write_proof(path: Path | None, request: Request, subject: str, render: Callable[[Origin], str]) -> list[str]:
+    """Write the certificate of an every-n proof, unless ``path`` is None. Return notes for the user."""
     from conclave.smt.certificate import Origin
     from conclave.smt.smtlib import NotSmtLib
 
     if path is None:
         return []
-    words = (f"{name}={value}" for name, value in parameters_of(request.model).items())
+    settings = (f"{name}={value}" for name, value in parameters_of(request.model).items())
     try:
-        put_certificate(path, text(Origin(request.name, tuple(words), about)))
+        put_certificate(path, render(Origin(request.name, tuple(settings), subject)))
     except NotSmtLib as problem:
         return [f"no certificate is written: {problem}"]
     return [f"the certificate is in {path}"]
 
 
 def put_certificate(path: Path, text: str) -> None:
-    """Write a certificate; ``UsageError`` where the file cannot be written."""
     try:
         replace_file(path, text)
     except OSError as problem:

@@ -1,7 +1,7 @@
-"""A second engine at work beside the first, in a process of its own, once the first has worked for some seconds.
+"""A portfolio worker: a second engine in its own process, started once the main engine has run for a few seconds.
 
-The process is a new one, not a copy: by then, a search has threads, and much memory. It loads the model from where this
-process has it from. A class of a notebook or of the script that runs has no such place, and so no companion.
+The process is spawned, not forked, because by then the search has threads and a large heap. It reloads the model from
+its source file, so a class defined in a notebook or in the main script gets no worker.
 """
 
 from __future__ import annotations
@@ -31,22 +31,21 @@ from conclave.runs.request import Request
 from conclave.runs.verdict import Outcome, Verdict
 
 HEAD_START = 3.0
-"""Seconds that the first engine has for itself: most questions are answered by then."""
+"""How long the main engine runs alone. Most checks finish in that time."""
 EAGER = 15
-"""Seconds of processor time after which the companion gives way to the first engine: most is found by then."""
+"""Processor time after which the worker lowers its priority. Most of its results come earlier."""
 LEAST_MEMORY = 256 << 20
-"""Bytes: with less, it is not worth while to begin."""
+"""Minimum memory for which a worker is worth starting."""
 _NICEST = 19
 
 
 def has_room() -> bool:
-    """Whether there is a core for a second engine."""
     return usable_cores() > 1
 
 
 @dataclass(frozen=True)
 class Found:
-    """An answer of the companion; ``data`` is the verdict."""
+    """A verdict sent by the worker process; ``data`` is its serialized form."""
 
     property: str
     outcome: Outcome
@@ -54,10 +53,12 @@ class Found:
 
 
 class Companion:
-    """Asks an engine what another one is being asked. ``hear`` is told of each answer, in a thread.
+    """Runs another engine on the same request in a child process.
 
-    memory: bytes that its process may take. is_eager: it begins at once, and never gives way. may_wait: whether
-    to put off its start. progress: the last that it has told.
+    memory: the memory limit of the process, in bytes.
+    on_verdict: called with each verdict, from a background thread.
+    is_eager: start at once and keep full priority.
+    may_wait: the start is postponed while this returns True.
     """
 
     def __init__(
@@ -65,7 +66,7 @@ class Companion:
         request: Request,
         engine: str,
         memory: int,
-        hear: Callable[[Found], None],
+        on_verdict: Callable[[Found], None],
         is_eager: bool = False,
         may_wait: Callable[[], bool] = lambda: False,
     ) -> None:
@@ -75,7 +76,7 @@ class Companion:
         self._request = request
         self._engine = engine
         self._memory = memory
-        self._hear = hear
+        self._hear = on_verdict
         self._is_over = threading.Event()
         self._lock = threading.Lock()
         self._process: Apart | None = None
@@ -88,15 +89,15 @@ class Companion:
         while self._may_wait():
             if self._is_over.wait(LOOK):
                 return
-        question = question_of(self._request, self._engine, self._memory)
-        if question is None:
+        job = question_of(self._request, self._engine, self._memory)
+        if job is None:
             return
         with suppress(OSError):  # no process can be started
             with self._lock:
                 if self._is_over.is_set():
                     return
                 self._process = Apart(partial(Worker, self._is_eager), self._memory, shares_session=True)
-            for message in self._process.stream("answer", question):
+            for message in self._process.stream("answer", job):
                 if isinstance(message, Found):
                     self._hear(message)
                 else:
@@ -104,33 +105,31 @@ class Companion:
 
     @property
     def has_ended(self) -> bool:
-        """Whether it has nothing more to say."""
         return not self._thread.is_alive()
 
     def stop(self) -> None:
-        """End its process."""
         self._is_over.set()
         with self._lock:
             if self._process is not None:
                 self._process.kill()
         self._thread.join()
 
-    def verdict(self, found: Found) -> Verdict | None:
-        """The verdict, its run replayed here; None if the process has loaded another text than this one."""
+    def verdict(self, message: Found) -> Verdict | None:
+        """Deserialize a verdict and replay its trace. Return None if the worker loaded a different model source."""
         from conclave.checking.suites.worker_results import from_bytes
 
         try:
-            return cast(Verdict, from_bytes(found.data, lambda: self._request.model))
+            return cast(Verdict, from_bytes(message.data, lambda: self._request.model))
         except (ConclaveError, LookupError, TypeError, ValueError):
             return None
 
 
 @dataclass(frozen=True)
 class Question:
-    """A request, as far as another process is concerned.
+    """The part of a request that is sent to the worker process.
 
-    model: the class, its parameters and the options, pickled. Reading them needs ``sys_path`` and the loaded ``texts``.
-    texts: see ``loaded_from``.
+    model: the pickled class, parameters and options. Unpickling needs ``sys_path`` and the loaded ``sources``.
+    sources: the model's files; see ``loaded_from``.
     """
 
     model: bytes
@@ -144,64 +143,64 @@ class Question:
 
 
 def question_of(request: Request, engine: str, memory: int) -> Question | None:
-    """The question for a ``Worker``; None if another process could not find the model."""
-    kind = type(request.model)
-    if kind.__module__ == "__main__":
+    """Return the job for a request, or None if another process could not load the model."""
+    model_class = type(request.model)
+    if model_class.__module__ == "__main__":
         return None
     try:
-        model = pickle.dumps((kind, request.model.parameters, dict(request.options)))
-    except (pickle.PicklingError, AttributeError):  # a class within a function, or one that was defined anew since
+        model = pickle.dumps((model_class, request.model.parameters, dict(request.options)))
+    except (pickle.PicklingError, AttributeError):  # a local class, or one that has been redefined
         return None
     properties, seconds = tuple(request.properties), request.deadline.left
-    return Question(model, sys.path, loaded_from(kind), engine, request.name, properties, memory, seconds)
+    return Question(model, sys.path, loaded_from(model_class), engine, request.name, properties, memory, seconds)
 
 
 class Worker:
-    """The companion's side in the other process."""
+    """The half of a ``PortfolioWorker`` that lives in the child process."""
 
     def __init__(self, is_eager: bool) -> None:
-        signal.signal(signal.SIGINT, signal.SIG_IGN)  # Ctrl-C is for the parent, which ends this process
+        signal.signal(signal.SIGINT, signal.SIG_IGN)  # the parent handles Ctrl-C and kills this process
         if not is_eager:
             _give_way_later()
 
-    def answer(self, send: Callable[[Found | Progress], None], asked: Question) -> None:
-        """Ask the engine, and send its verdicts and progress."""
+    def answer(self, send: Callable[[Found | Progress], None], job: Question) -> None:
+        """Run the engine, and send its verdicts and progress to the parent."""
         from conclave.checking.suites.worker_results import to_bytes
         from conclave.smt.sat import CadicalSolver
 
         CadicalSolver.may_move = False
-        sys.path[:] = asked.sys_path  # the model's module may be in the working directory
-        if asked.texts:
-            models_in_file(next(iter(asked.texts)))
-        kind, parameters, options = pickle.loads(asked.model)
-        if loaded_from(kind) != asked.texts:  # edited since
+        sys.path[:] = job.sys_path  # the model's module may be in the working directory
+        if job.texts:
+            models_in_file(next(iter(job.texts)))
+        model_class, parameters, options = pickle.loads(job.model)
+        if loaded_from(model_class) != job.texts:  # the source was edited in the meantime
             return
-        has_same_text = bool(asked.texts) or kind.__module__.startswith("conclave.")
+        has_same_source = bool(job.texts) or model_class.__module__.startswith("conclave.")
 
-        def tell(verdict: Verdict) -> None:
-            # A violation is replayed by the parent; a proof could be about another text than the parent has loaded.
-            if verdict.trace is not None or has_same_text:
+        def on_verdict(verdict: Verdict) -> None:
+            # The parent replays a counterexample, but it cannot detect a proof about a different source.
+            if verdict.trace is not None or has_same_source:
                 send(Found(verdict.property, verdict.outcome, to_bytes(verdict)))
 
-        def watch(progress: Progress) -> None:
+        def on_progress(progress: Progress) -> None:
             if progress.doing:
                 send(progress)
 
-        request = Request(kind(**parameters), asked.name, asked.properties, asked.memory, Deadline(asked.seconds))
-        ask(replace(request, options=options, tell=tell, watcher=watch, finds_sizes=False), asked.engine)
+        request = Request(model_class(**parameters), job.name, job.properties, job.memory, Deadline(job.seconds))
+        ask(replace(request, options=options, tell=on_verdict, watcher=on_progress, finds_sizes=False), job.engine)
 
 
 def _give_way_later() -> None:
-    """Have this process take only what others leave of the processor, once it has had its part."""
-    _, most = resource.getrlimit(resource.RLIMIT_CPU)
+    """Drop to the lowest priority after ``FULL_PRIORITY_SECONDS`` of processor time."""
+    _, hard_limit = resource.getrlimit(resource.RLIMIT_CPU)
 
-    def give_way(number: int, frame: object) -> None:
+    def drop_priority(number: int, frame: object) -> None:
         os.nice(_NICEST)
-        for thread in threading.enumerate() if sys.platform == "linux" else ():  # there, each has its own priority
+        for thread in threading.enumerate() if sys.platform == "linux" else ():  # on Linux, priority is per thread
             with suppress(ProcessLookupError):
                 os.setpriority(os.PRIO_PROCESS, thread.native_id or 0, _NICEST)
-        resource.setrlimit(resource.RLIMIT_CPU, (most, most))
+        resource.setrlimit(resource.RLIMIT_CPU, (hard_limit, hard_limit))
 
-    signal.signal(signal.SIGXCPU, give_way)
-    if most == resource.RLIM_INFINITY or most > EAGER:
-        resource.setrlimit(resource.RLIMIT_CPU, (EAGER, most))
+    signal.signal(signal.SIGXCPU, drop_priority)
+    if hard_limit == resource.RLIM_INFINITY or hard_limit > EAGER:
+        resource.setrlimit(resource.RLIMIT_CPU, (EAGER, hard_limit))

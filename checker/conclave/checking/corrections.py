@@ -1,7 +1,7 @@
-"""Shipped models whose steps differ from those of a release: what was recorded or saved of them then does not fit.
+"""Corrections to shipped models since a release, which invalidate recorded suites and checkpoints.
 
-Shipped models are an interface. A more faithful behavior comes behind a parameter; only one that gave a wrong verdict
-is changed in place, and gets a line here.
+Shipped models are a public interface, so more faithful behavior is added behind a parameter. Only a model that gave a
+wrong verdict is changed in place, and that change is listed here.
 """
 
 from __future__ import annotations
@@ -13,13 +13,18 @@ from conclave.language.model import Model
 
 @dataclass(frozen=True)
 class Correction:
-    """model: the name of a shipped class. after: the last release without the correction. what: it is now so."""
+    """A correction to a shipped model.
+
+    model: the name of the class.
+    after: the last release without the correction.
+    description: the corrected behavior.
+    """
 
     model: str
     after: str
     what: str
     changes_steps: bool = True
-    """False where only verdicts differ: the states are the same, so that checkpoints still fit."""
+    """False if only verdicts differ. The states are then the same, and checkpoints remain valid."""
 
     def __str__(self) -> str:
         return (
@@ -53,6 +58,5 @@ CORRECTIONS = (
 
 
 def corrections_of(model: type[Model]) -> list[Correction]:
-    """The corrections of the shipped models that a model is, or is derived from."""
     shipped = {base.__name__ for base in model.__mro__ if base.__module__.startswith("conclave.models.")}
-    return [one for one in CORRECTIONS if one.model in shipped]
+    return [correction for correction in CORRECTIONS if correction.model in shipped]

@@ -1,11 +1,10 @@
-"""What an answer depends on: the text of a model and of all that it has loaded, and that of the checker.
+"""The source files on which a result depends: those of the model, of its imports, and of the checker.
 
-The result cache, ``conclave diff --since`` and checkpoints all ask here. They go by this text rather than by what it is
-compiled to. Then nothing has to be compiled to know that nothing has changed, and nothing is forgotten that an answer
-may depend on: constants, helpers, documentation that reports show, lines that they name.
+The result cache, ``conclave diff --since`` and checkpoints compare source text, not compiled code. That needs no
+compilation, and it covers everything that can affect a result: constants, helpers, docstrings and line numbers.
 
-Text does not tell what a model reads from outside, such as variables of the environment, data files or the time. So the
-files are not all for a model that may do so: one that imports a library other than ``_PURE``, or names ``_OPEN``.
+Source text does not reveal outside inputs such as environment variables, data files or the time. The dependencies of a
+model are therefore incomplete if it imports a library outside ``_PURE_MODULES`` or uses one of ``_IMPURE_BUILTINS``.
 """
 
 from __future__ import annotations
@@ -31,24 +30,24 @@ from conclave.language.source_places import SHIPPED
 from conclave.search.persistence import Source
 
 _STARTED = time.time_ns()
-"""Before any model was loaded."""
+"""A time before any model was loaded."""
 _GRAIN = 20_000_000
-"""Nanoseconds by which the clock of a file system may be late."""
+"""How far the clock of a file system may lag."""
 
 _PURE = {
     *("__future__", "abc", "bisect", "collections", "copy", "dataclasses", "enum", "fractions", "functools", "heapq"),
     *("itertools", "math", "numbers", "operator", "re", "string", "textwrap", "types", "typing"),
 }
-"""Modules of Python that know nothing of the world outside."""
+"""Standard modules that do no input or output."""
 _OPEN = {"__builtins__", "__import__", "__loader__", "__spec__", "eval", "exec", "input", "open"}
-"""Names that everybody has, and that lead outside or to other text."""
+"""Names that need no import and give access to outside input or to other code."""
 
 _PACKAGE = Path(__file__).parent.parent
 
 
 @cache
 def checker_files() -> tuple[Path, ...]:
-    """The checker's own files, with the claims about elections; the shipped models are none of it."""
+    """Return the checker's source files, including the election properties but not the shipped models."""
     files = {
         *_PACKAGE.glob("**/*.py"),
         *(_PACKAGE / "specs").rglob("*.py"),
@@ -58,70 +57,70 @@ def checker_files() -> tuple[Path, ...]:
 
 @dataclass(frozen=True)
 class Dependencies:
-    """files: those that a model is made of. are_all: whether it can depend on nothing else."""
+    """The source files of a model. ``is_complete`` is false if it may depend on anything else."""
 
     files: tuple[Path, ...]
     are_all: bool
 
 
 def dependencies_of(model: type[Model]) -> Dependencies:
-    """The modules that the imports of a model have really led to, wherever they stand, and what these have loaded."""
+    """Collect the files of the modules that the model's imports have actually loaded, transitively."""
     start = sys.modules.get(model.__module__)
     if start is None or not _has_source(start):
         return Dependencies((), False)
     folder = Path(str(start.__file__)).parent
-    found, waiting = {start.__name__}, [start]
-    files, are_all = [], True
-    while waiting:
-        module = waiting.pop()
+    visited, stack = {start.__name__}, [start]
+    files, is_complete = [], True
+    while stack:
+        module = stack.pop()
         files.append(Path(str(module.__file__)))
         try:
             tree = ast.parse(files[-1].read_bytes())
-        except (OSError, SyntaxError):  # it is not what was loaded
-            are_all = False
+        except (OSError, SyntaxError):  # the file has changed since it was loaded
+            is_complete = False
             continue
-        are_all &= not any(isinstance(node, ast.Name) and node.id in _OPEN for node in ast.walk(tree))
+        is_complete &= not any(isinstance(node, ast.Name) and node.id in _OPEN for node in ast.walk(tree))
         for name, is_module in _imported(tree, module.__package__ or "", folder):
-            if name in found or is_of_the_checker(name):
+            if name in visited or is_of_the_checker(name):
                 continue
-            other = _module(folder, name)
-            if other is None:
-                are_all &= not is_module or name.partition(".")[0] in _PURE
+            imported = _module(folder, name)
+            if imported is None:
+                is_complete &= not is_module or name.partition(".")[0] in _PURE
                 continue
-            found.add(name)
-            if not is_of_a_user(other) and not name.startswith("conclave."):
-                are_all &= name.partition(".")[0] in _PURE
-            elif _has_source(other):
-                waiting.append(other)
+            visited.add(name)
+            if not is_of_a_user(imported) and not name.startswith("conclave."):
+                is_complete &= name.partition(".")[0] in _PURE
+            elif _has_source(imported):
+                stack.append(imported)
             else:
-                are_all &= getattr(other, "__file__", None) is None  # a folder without __init__.py
-    return Dependencies(tuple(sorted({*files})), are_all)
+                is_complete &= getattr(imported, "__file__", None) is None  # a folder without __init__.py
+    return Dependencies(tuple(sorted({*files})), is_complete)
 
 
 def source_of(model: type[Model]) -> Source:
-    """What tells whether a model is still the one that a search was saved of."""
-    found = dependencies_of(model)
-    corrected = frozenset(one.after for one in corrections_of(model) if one.changes_steps)
-    if not found.are_all:
+    """Return the fingerprint by which a checkpoint recognizes its model."""
+    dependencies = dependencies_of(model)
+    corrected = frozenset(fix.after for fix in corrections_of(model) if fix.changes_steps)
+    if not dependencies.are_all:
         return Source("", math.inf, corrected)
-    digest = hashlib.sha256("\0".join(sorted(map(_code_in, found.files))).encode()).hexdigest()
-    edits = [path.stat().st_ctime for path in found.files if not str(path).startswith(SHIPPED)]
+    digest = hashlib.sha256("\0".join(sorted(map(_code_in, dependencies.files))).encode()).hexdigest()
+    edits = [path.stat().st_ctime for path in dependencies.files if not str(path).startswith(SHIPPED)]
     return Source(digest, max(edits, default=0.0), corrected)
 
 
 def _code_in(path: Path) -> str:
-    """The text of a file without comments, documentation and layout."""
+    """Return the code of a file without comments, docstrings and formatting."""
     tree = ast.parse(path.read_bytes())
     for node in ast.walk(tree):
         if isinstance(node, ast.Module | ast.ClassDef | ast.FunctionDef):
             node.body = [
-                one for one in node.body if not (isinstance(one, ast.Expr) and isinstance(one.value, ast.Constant))
+                stmt for stmt in node.body if not (isinstance(stmt, ast.Expr) and isinstance(stmt.value, ast.Constant))
             ]
     return ast.unparse(tree)
 
 
 def _imported(tree: ast.AST, package: str, folder: Path) -> Iterator[tuple[str, bool]]:
-    """All that is imported anywhere in a file, with the packages around it; whether it has to be a module."""
+    """Yield (name, whether it must be a module) for each import in a file and for its parent packages."""
     for node in ast.walk(tree):
         if isinstance(node, ast.Import):
             names = [alias.name for alias in node.names]
@@ -138,13 +137,13 @@ def _imported(tree: ast.AST, package: str, folder: Path) -> Iterator[tuple[str, 
 
 
 def is_of_the_checker(name: str) -> bool:
-    """Whether a module belongs to Conclave, and is none of the shipped models."""
+    """Return whether a module belongs to Conclave and is not a shipped model."""
     top, _, below = name.partition(".")
     return top == "conclave" and below.partition(".")[0] != "models"
 
 
 def _module(folder: Path, name: str) -> ModuleType | None:
-    """The module that a name stands for in a model of a folder, if it has been loaded."""
+    """Return the loaded module to which ``name`` resolves for a model in ``folder``."""
     return neighbor(folder, name) or sys.modules.get(name)
 
 
@@ -153,12 +152,11 @@ def _has_source(module: ModuleType) -> bool:
 
 
 def is_as_loaded(path: Path) -> bool:
-    """Whether a file surely says what it said when this process loaded it."""
+    """Return whether a file certainly has the content that this process loaded."""
     return are_untouched([path]) and not has_stale_bytecode(path)
 
 
 def are_untouched(paths: Iterable[Path]) -> bool:
-    """Whether files have surely not changed since this process began."""
     try:
         return all(os.stat(path).st_ctime_ns <= _STARTED - _GRAIN for path in paths)
     except FileNotFoundError:

@@ -1,4 +1,4 @@
-"""What decision diagrams have found, as verdicts: proofs after Z3 has looked at them, and runs after their replay."""
+"""Verdicts of the BDD engine. Z3 confirms each proof, and the interpreter replays each counterexample."""
 
 from __future__ import annotations
 
@@ -40,20 +40,19 @@ from conclave.smt.script import CertificateCheck
 from conclave.smt.smtlib import NotSmtLib
 
 CONFIRMATION = 90.0
-"""Seconds that Z3 has to confirm a proof, unless ``--seconds`` says how much time there is."""
+"""Z3's time limit for confirming a proof, unless ``--seconds`` is given."""
 _PAUSE = 0.2
-"""Seconds between two words of progress."""
 
 
 class DiagramRun:
-    """One question to the engine. certificate: where the proof is to be written, if anywhere."""
+    """Runs the BDD prover on one request, and writes the proof to ``certificate`` if that is given."""
 
     def __init__(self, request: Request, certificate: Path | None) -> None:
         self._request, self._certificate, chosen = request, certificate, request.chosen
         self._errors = [NO_MODEL_ERROR] if chosen.errors else []
-        every: list[Property | TemporalProperty] = [*self._errors, *chosen.states, *(of for of, _ in chosen.temporal)]
-        self._asked = {one.name: one for one in every}
-        if certificate is not None and len(every) != 1:
+        props: list[Property | TemporalProperty] = [*self._errors, *chosen.states, *(p for p, _ in chosen.temporal)]
+        self._asked = {prop.name: prop for prop in props}
+        if certificate is not None and len(props) != 1:
             names = ", ".join(self._asked)
             raise UsageError(f"--certificate is about one property: name it with --property, one of: {names}")
         self._judge = Judge(DIAGRAMS, scope_in_words(request.model))
@@ -64,7 +63,6 @@ class DiagramRun:
         self._doing, self._told_at = "", 0.0
 
     def answer(self) -> Run:
-        """The verdicts."""
         request, stopped = self._request, None
         try:
             with until(request.deadline):
@@ -74,23 +72,23 @@ class DiagramRun:
         self._model = subjects[-1].system.model
         left_out = {**request.chosen.left_out, **left_out_of(request.chosen.states, subjects[-1].system)}
         self._left_out = frozenset(left_out)
-        names = [name for name, one in self._asked.items() if name not in left_out and getattr(one, "is_plain", True)]
+        names = [name for name, p in self._asked.items() if name not in left_out and getattr(p, "is_plain", True)]
         self._audit = RandomRunAudit(subjects[-1].system, request.chosen.states)
         prover = Prover(subjects, names, request.memory, self._searches)
         try:
             with until(request.deadline):
-                for found in prover.findings():
-                    for verdict in self._proved(found, prover) if isinstance(found, Proved) else self._refuted(found):
+                for item in prover.findings():
+                    for verdict in self._proved(item, prover) if isinstance(item, Proved) else self._refuted(item):
                         self._accept(verdict, prover)
-                if prover.open:  # if a proof has failed its check because of the compiler, this names the line
+                if prover.open:  # if a compiler bug made a proof fail, the audit locates it
                     self._audit.confirm((), request.deadline.elapsed)
         except GaveUp as problem:
             stopped = problem
         is_interrupted = isinstance(stopped, Interrupted) and request.deadline.left != 0
-        late = f"out of time after {request.deadline.elapsed:.0f} s; give more with --seconds"
+        timeout = f"out of time after {request.deadline.elapsed:.0f} s; give more with --seconds"
         for name in prover.open:
             why = prover.why.get(name, "")
-            why = why if stopped is None or name in prover.given_up() else str(stopped) if is_interrupted else late
+            why = why if stopped is None or name in prover.given_up() else str(stopped) if is_interrupted else timeout
             self._verdicts[name] = self._judge.says(self._asked[name], Outcome.UNKNOWN, why)
         order = dict.fromkeys([NO_MODEL_ERROR.name, *self._asked])
         return Run(
@@ -104,16 +102,16 @@ class DiagramRun:
         )
 
     def _subjects(self) -> Iterator[Subject]:
-        """The model for each encoding; the last is the model as the explorer has it."""
+        """Yield the model once per encoding of links. The last encoding is exact, as in the explorer."""
         model, chosen = self._request.model, self._request.chosen
-        room = room_for(model) if model.counting else None
-        ways = [(True, room)] if any(links.order is Order.FIFO for links in model.networks.values()) else []
-        for has_sets, most in [*ways, *([(False, room)] if room else [])]:
+        capacity = room_for(model) if model.counting else None
+        encodings = [(True, capacity)] if any(links.order is Order.FIFO for links in model.networks.values()) else []
+        for has_sets, limit in [*encodings, *([(False, capacity)] if capacity else [])]:
             try:
-                yield subject_of(model, chosen.states, _formulas(model, chosen), has_sets, most)
+                yield subject_of(model, chosen.states, _formulas(model, chosen), has_sets, limit)
             except Unsupported as problem:
                 self._notes.append(f"links are not taken for sets: {problem}")
-            except ModelMistake:  # larger types or unbounded counts may not fit; a mistake of the model shows below
+            except ModelMistake:  # the encoding may not fit; an invalid model raises again below
                 continue
         yield subject_of(model, chosen.states, _formulas(model, chosen), False, None)
 
@@ -128,89 +126,88 @@ class DiagramRun:
     def _searches(self, has_sets: bool, is_compact: bool, nodes: int) -> None:
         self._tell(WITH_SETS if has_sets else EXACTLY, is_compact, nodes)
 
-    def _tell(self, doing: str, is_promising: bool, nodes: int) -> None:
+    def _tell(self, phase: str, is_promising: bool, nodes: int) -> None:
         request = self._request
-        if request.watcher is not None and (doing != self._doing or request.deadline.elapsed > self._told_at + _PAUSE):
-            self._doing, self._told_at = doing, request.deadline.elapsed
+        if request.watcher is not None and (phase != self._doing or request.deadline.elapsed > self._told_at + _PAUSE):
+            self._doing, self._told_at = phase, request.deadline.elapsed
             seconds = self._told_at
             memory = nodes * BYTES_PER_NODE
-            progress = Progress(request.title, 0, 0, 0, 0, memory, request.memory, 0, seconds, doing=doing)
+            progress = Progress(request.title, 0, 0, 0, 0, memory, request.memory, 0, seconds, doing=phase)
             request.watcher(replace(progress, left_out=self._left_out, is_promising=is_promising))
 
-    def _refuted(self, found: Refuted) -> list[Verdict]:
-        trace = replay(self._model, found.initial, found.steps)
-        judge = replace(self._judge, scope=f"{self._judge.scope}, by decision diagrams")
+    def _refuted(self, refutation: Refuted) -> list[Verdict]:
+        trace = replay(self._model, refutation.initial, refutation.steps)
+        builder = replace(self._judge, scope=f"{self._judge.scope}, by decision diagrams")
         if trace.fault is not None:
-            return [judge.failed(NO_MODEL_ERROR, trace.fault, trace)]
-        one = self._asked.get(found.name)
-        if not isinstance(one, Property) or one is NO_MODEL_ERROR:
+            return [builder.failed(NO_MODEL_ERROR, trace.fault, trace)]
+        prop = self._asked.get(refutation.name)
+        if not isinstance(prop, Property) or prop is NO_MODEL_ERROR:
             raise ReplayError(f"{DIAGRAMS} reports a model error; the interpreter does not")
-        return [refuted(judge, one, trace)]
+        return [refuted(builder, prop, trace)]
 
-    def _proved(self, found: Proved, prover: Prover) -> list[Verdict]:
-        subject, left = found.subject, self._request.deadline.left
-        names = [one.name for one in self._errors if one.name in prover.open and not subject.may_overflow]
-        names += found.proof.arguments
+    def _proved(self, proved: Proved, prover: Prover) -> list[Verdict]:
+        subject, remaining = proved.subject, self._request.deadline.left
+        names = [p.name for p in self._errors if p.name in prover.open and not subject.may_overflow]
+        names += proved.proof.arguments
         self._tell(CONFIRMS, True, 0)
-        script = Script(subject, found.proof)
-        limits = Limits(CONFIRMATION if left is None else 0.9 * left, memory=self._request.memory >> 20)
-        seen = script.confirmed(limits, self._request.threads)
-        if seen.refuted:
-            prover.why |= dict.fromkeys(names, f"a proof was found, but it fails when it is checked: {seen.refuted}")
+        script = Script(subject, proved.proof)
+        limits = Limits(CONFIRMATION if remaining is None else 0.9 * remaining, memory=self._request.memory >> 20)
+        check = script.confirmed(limits, self._request.threads)
+        if check.refuted:
+            prover.why |= dict.fromkeys(names, f"a proof was found, but it fails when it is checked: {check.refuted}")
             return []
         self._audit.confirm(names, self._request.deadline.elapsed)
-        horizon = " and ".join(subject.system.horizon) if found.meets_horizon else ""
-        judge = replace(self._judge, scope=f"{self._judge.scope}, {_how(subject, seen)}", horizon=horizon)
-        self._notes.append(f"{', '.join(names)}: {_how(subject, seen)}")
-        if seen.stopped is not None:
-            self._notes.append(f"Z3 has confirmed {seen.proved} of {seen.count} obligations: {seen.stopped}")
+        horizon = " and ".join(subject.system.horizon) if proved.meets_horizon else ""
+        builder = replace(self._judge, scope=f"{self._judge.scope}, {_how(subject, check)}", horizon=horizon)
+        self._notes.append(f"{', '.join(names)}: {_how(subject, check)}")
+        if check.stopped is not None:
+            self._notes.append(f"Z3 has confirmed {check.proved} of {check.count} obligations: {check.stopped}")
         if self._certificate is not None:
-            words = tuple(f"{name}={value}" for name, value in shown_parameters(self._request.model).items())
-            put_certificate(self._certificate, script.certificate(Origin(self._request.name, words, names[0])))
+            settings = tuple(f"{name}={value}" for name, value in shown_parameters(self._request.model).items())
+            put_certificate(self._certificate, script.certificate(Origin(self._request.name, settings, names[0])))
             self._notes.append(f"the certificate is in {self._certificate}")
         return [
-            judge.says(
-                self._asked[name], Outcome.HOLDS, vacuous=self._vacuous(found, name), certificate=self._certificate
+            builder.says(
+                self._asked[name], Outcome.HOLDS, vacuous=self._vacuous(proved, name), certificate=self._certificate
             )
             for name in names
         ]
 
-    def _vacuous(self, found: Proved, name: str) -> str | None:
-        one = self._asked[name]
-        if not isinstance(one, Property) or one is NO_MODEL_ERROR:
+    def _vacuous(self, proved: Proved, name: str) -> str | None:
+        prop = self._asked[name]
+        if not isinstance(prop, Property) or prop is NO_MODEL_ERROR:
             return None
-        if name in found.vacuous and one.scope is not Scope.ALWAYS:
-            return f"no {'quiescent' if one.scope is Scope.QUIESCENT else 'terminal'} state is reachable"
-        is_empty = next(of for of in found.subject.system.predicates if of.name == name).is_always_true
-        return one.lacking.what if is_empty and one.lacking is not None else None
+        if name in proved.vacuous and prop.scope is not Scope.ALWAYS:
+            return f"no {'quiescent' if prop.scope is Scope.QUIESCENT else 'terminal'} state is reachable"
+        is_trivial = next(p for p in proved.subject.system.predicates if p.name == name).is_always_true
+        return prop.lacking.what if is_trivial and prop.lacking is not None else None
 
 
-def _how(subject: Subject, seen: Confirmation) -> str:
-    """How far a proof goes, in words."""
+def _how(subject: Subject, check: Confirmation) -> str:
     sets = " with links as sets, which have no capacity" if subject.has_sets else ""
-    return f"by decision diagrams{sets}, {'confirmed' if seen.stopped is None else 'not wholly confirmed'} by Z3"
+    return f"by decision diagrams{sets}, {'confirmed' if check.stopped is None else 'not wholly confirmed'} by Z3"
 
 
 def _formulas(model: Model, chosen: Chosen) -> dict[str, Formula]:
-    found = {}
-    for one, claim in chosen.temporal:
-        with mistakes_of(one):
-            found[one.name] = resolved(model, claim)
-    return found
+    formulas = {}
+    for prop, formula in chosen.temporal:
+        with mistakes_of(prop):
+            formulas[prop.name] = resolved(model, formula)
+    return formulas
 
 
 def checked_certificate(text: str, model: Model, origin: Origin, limits: Limits) -> CertificateCheck:
-    """Whether a certificate of this engine proves its property of a model."""
+    """Check that a certificate of the BDD engine proves its property of ``model``."""
     try:
-        proof, room, sizes = proof_in(text)
+        proof, capacity, sizes = proof_in(text)
         model = resized(model, sizes) if sizes else model
         chosen = choose(model, [origin.property])
-        if chosen.left_out or not all(one.is_plain for one in chosen.states):
+        if chosen.left_out or not all(prop.is_plain for prop in chosen.states):
             return CertificateCheck(False, f"{origin.property} is not proved so of this configuration")
         try:
-            subject = subject_of(model, chosen.states, _formulas(model, chosen), bool(proof.alphabets), room)
-        except ModelMistake:  # unless the model itself has the mistake, a count without a bound is too large for it
-            subject_of(model, chosen.states, _formulas(model, chosen), False, room)
+            subject = subject_of(model, chosen.states, _formulas(model, chosen), bool(proof.alphabets), capacity)
+        except ModelMistake:  # the model is invalid (then this raises again), or an unbounded count does not fit
+            subject_of(model, chosen.states, _formulas(model, chosen), False, capacity)
             raise Unsupported(COUNTS) from None
     except (NotSmtLib, Unsupported) as problem:
         return CertificateCheck(False, f"the certificate cannot be read: {problem}")

@@ -1,4 +1,4 @@
-"""What first drafts of a model often get wrong, told from what a search has found."""
+"""Diagnoses common mistakes in first drafts of a model from the results of a search."""
 
 from __future__ import annotations
 
@@ -29,21 +29,21 @@ from conclave.search.exploration import Exploration
 _ABOUT_PROGRESS = ("no stuck state", "agreement", "termination", "recovery", "no dead end")
 _TERM = re.compile(r"term|epoch|ballot|round|view|generation|era\b|token|version", re.IGNORECASE)
 _SAMPLE = 30
-"""So many states are tried by the interpreter before all are looked at for a leader."""
+"""Number of states in which the interpreter looks for a leader before compiled code scans all states."""
 
 
 def warn_of_emptiness(exploration: Exploration) -> None:
-    """Warn if the verdicts are about a model in which nothing happens."""
+    """Warn if the model has only one state, or if no node ever leads."""
     model, search = exploration.model, exploration.search
     if not exploration.is_complete or type(model).__module__.startswith("conclave."):
         return
     if search.states == 1:
-        what = "no step is enabled in it" if search.terminal_states else "no step changes it"
+        cause = "no step is enabled in it" if search.terminal_states else "no step changes it"
         remedy = "check the guards and the initial values; a variable starts with the first value of its type"
         if isinstance(model, Crashes) and faults_in_words(model) == NO_FAULTS:
             remedy = f"if all steps wait for a fault, allow one, such as crashes=1; otherwise {remedy}"
         remedy = _why_actors_idle(model) if has_tables(model) else remedy
-        problem = f"the model has only one state: {what}"
+        problem = f"the model has only one state: {cause}"
         warn(model, ModelWarning(EMPTY_MODEL, problem, remedy, place_of_class(type(model))))
     elif has_tables(model):
         if len(not_claimed(type(model))) < len(names_of_claims(type(model))) and _nobody_leads(exploration):
@@ -82,56 +82,56 @@ def _nobody_leads(exploration: Exploration) -> bool:
         return False
     leads = exploration.system.compile_predicate("elected", elected)
     prover = getattr(search, "prover", None)
-    if prover is not None and not all(prover.becomes(leads, leads, to) for to in prover.proved):
+    if prover is not None and not all(prover.becomes(leads, leads, perm) for perm in prover.proved):
         return False
     address = exploration.native.predicates_address([leads])
     return not np.any(evaluate(search.all_in_memory, address, exploration.request.threads))
 
 
-def hints(run: Run) -> Iterator[str]:
-    """Violations that may be due to something that the author has not told Conclave."""
-    model, violated = run.model, run.violated
+def hints(result: Run) -> Iterator[str]:
+    """Yield hints for violations that may stem from a missing ``term_of``, or from a bound written as a guard."""
+    model, violated = result.model, result.violated
     if not isinstance(model, Election) or type(model).__module__.startswith("conclave."):
         return
-    two = violated.get("uniqueness")
-    if two is not None and two.trace is not None and type(model).term_of is Election.term_of:
-        yield from _terms_differ(with_real_numbers(two.trace))
+    uniqueness = violated.get("uniqueness")
+    if uniqueness is not None and uniqueness.trace is not None and type(model).term_of is Election.term_of:
+        yield from _terms_differ(with_real_numbers(uniqueness.trace))
     traces = (violated[name].trace for name in _ABOUT_PROGRESS if name in violated)
-    found = (hint for trace in traces if trace is not None for hint in _bounds_as_guards(model, trace.states[-1]))
-    if hint := next(found, ""):
+    hints = (hint for trace in traces if trace is not None for hint in _bounds_as_guards(model, trace.states[-1]))
+    if hint := next(hints, ""):
         yield hint
 
 
 def _terms_differ(trace: Trace) -> Iterator[str]:
-    """A number in which the leaders at the end of a run differ, if its type, its name or its growth makes it a term."""
+    """Suggest ``term_of`` if the final leaders differ in a number that looks like a term by type, name or growth."""
     model: Any = trace.model
     model.load(trace.states[-1])
     leaders = [i for i in model.Node if model.is_alive(i) and model.is_leader(i)]
-    found = []
-    for place, of, rows in _numbers_of_nodes(trace):
-        held = [rows[-1][i] for i in leaders]
-        is_named = isinstance(of, types.CounterType) or _TERM.search(place) is not None
-        pasts = [[row[i] for row in rows] for i in leaders]
-        grows = held != leaders and all(past == sorted(past) and past[0] < past[-1] for past in pasts)
-        if len(set(held)) == len(held) and (is_named or grows):
-            found.append((not is_named, place, held))
-    for _, place, held in sorted(found, key=lambda one: one[0])[:1]:
+    candidates = []
+    for place, value_type, rows in _numbers_of_nodes(trace):
+        values = [rows[-1][i] for i in leaders]
+        is_named = isinstance(value_type, types.CounterType) or _TERM.search(place) is not None
+        histories = [[row[i] for row in rows] for i in leaders]
+        grows = values != leaders and all(h == sorted(h) and h[0] < h[-1] for h in histories)
+        if len(set(values)) == len(values) and (is_named or grows):
+            candidates.append((not is_named, place, values))
+    for _, place, values in sorted(candidates, key=lambda entry: entry[0])[:1]:
         yield (
-            f"the leaders that violate uniqueness differ in {place} ({' and '.join(map(str, held))}). If "
+            f"the leaders that violate uniqueness differ in {place} ({' and '.join(map(str, values))}). If "
             f"leaders of different terms may coexist, write def term_of(self, i): return self.{place}"
         )
 
 
 def _numbers_of_nodes(trace: Trace) -> Iterator[tuple[str, types.Type, list[Any]]]:
-    """Each number that all nodes have: its place, its type, and in each state its values by node."""
-    for k, (name, of) in enumerate(trace.model.variables.items()):
-        if not isinstance(of, types.MapType) or of.keys != trace.nodes:
+    """Yield each per-node number of a trace: its expression, its type, and its values by state and node."""
+    for k, (name, var) in enumerate(trace.model.variables.items()):
+        if not isinstance(var, types.MapType) or var.keys != trace.nodes:
             continue
-        parts = [(f"{name}[i]", of.of, [state[k] for state in trace.states])]
-        if isinstance(of.of, types.RecordType):
+        parts = [(f"{name}[i]", var.of, [state[k] for state in trace.states])]
+        if isinstance(var.of, types.RecordType):
             parts = [
-                (f"{name}[i].{field}", part, [[one[at] for one in state[k]] for state in trace.states])
-                for at, (field, part) in enumerate(of.of.fields)
+                (f"{name}[i].{field}", part, [[record[j] for record in state[k]] for state in trace.states])
+                for j, (field, part) in enumerate(var.of.fields)
             ]
         for place, part, rows in parts:
             if isinstance(part, types.CounterType) or (isinstance(part, types.IntType) and not part.is_timer):
@@ -139,7 +139,7 @@ def _numbers_of_nodes(trace: Trace) -> Iterator[tuple[str, types.Type, list[Any]
 
 
 def _bounds_as_guards(model: Model, state: State) -> Iterator[str]:
-    """Steps that only a guard like ``term < max_term`` disables in a state."""
+    """Yield a hint for each step that is disabled in ``state`` only by a guard such as ``term < max_term``."""
     interpreter = Interpreter(model, keeps_frames=True)
     for step in interpreter.steps(state, [rule for rule in model.rules if rule.kind is not RuleKind.FAULT]):
         obstacle = interpreter.obstacle(state, step)
@@ -152,38 +152,38 @@ def _bounds_as_guards(model: Model, state: State) -> Iterator[str]:
 
 
 def _authors_frame(traceback: TracebackType | None) -> tuple[FrameType | None, int]:
-    found: tuple[FrameType | None, int] = None, 0
+    innermost: tuple[FrameType | None, int] = None, 0
     while traceback is not None:
         file = traceback.tb_frame.f_code.co_filename
         if not is_tool(file):
-            is_own = not is_environment(file) and not file.startswith(SHIPPED)
-            found = (traceback.tb_frame if is_own else None), traceback.tb_lineno
+            is_user_code = not is_environment(file) and not file.startswith(SHIPPED)
+            innermost = (traceback.tb_frame if is_user_code else None), traceback.tb_lineno
         traceback = traceback.tb_next
-    return found
+    return innermost
 
 
 def _only_false_bound(model: Model, frame: FrameType, line: int) -> str:
-    """The one false part of the guard in a line, if it compares a number that the method increases with a constant."""
+    """Return the guard's only false conjunct if it compares a number that the method increases with a constant."""
     try:
         tree = ast.parse("".join(linecache.getlines(frame.f_code.co_filename, frame.f_globals)))
-        method = [one for one in ast.walk(tree) if isinstance(one, ast.FunctionDef) and _spans(one, line)][-1]
-        calls = (one for one in ast.walk(method) if isinstance(one, ast.Call) and ast.unparse(one.func) == "when")
-        guard = next(one for one in calls if _spans(one, line)).args[0]
-        parts = guard.values if isinstance(guard, ast.BoolOp) and isinstance(guard.op, ast.And) else [guard]
+        method = [n for n in ast.walk(tree) if isinstance(n, ast.FunctionDef) and _spans(n, line)][-1]
+        calls = (n for n in ast.walk(method) if isinstance(n, ast.Call) and ast.unparse(n.func) == "when")
+        guard = next(call for call in calls if _spans(call, line)).args[0]
+        terms = guard.values if isinstance(guard, ast.BoolOp) and isinstance(guard.op, ast.And) else [guard]
         names = {**frame.f_globals, **frame.f_locals}
-        [false] = [part for part in parts if not eval(ast.unparse(part), names)]
-    except Exception:  # no source, several false parts, or one that makes no sense without those before it
+        [failing] = [part for part in terms if not eval(ast.unparse(part), names)]
+    except Exception:  # no source, several false conjuncts, or one that relies on short-circuit evaluation
         return ""
-    match false:
+    match failing:
         case ast.Compare(number, [ast.Lt() | ast.LtE() | ast.NotEq()], [limit]) | ast.Compare(
             limit, [ast.Gt() | ast.GtE()], [number]
         ):
             counted = ast.unparse(number.left if isinstance(number, ast.BinOp) else number)
-            sums = [one.left for one in ast.walk(method) if isinstance(one, ast.BinOp) and isinstance(one.op, ast.Add)]
-            sums += [one.target for one in ast.walk(method) if isinstance(one, ast.AugAssign)]
-            reads = {one.attr for one in ast.walk(limit) if isinstance(one, ast.Attribute)}
+            sums = [n.left for n in ast.walk(method) if isinstance(n, ast.BinOp) and isinstance(n.op, ast.Add)]
+            sums += [n.target for n in ast.walk(method) if isinstance(n, ast.AugAssign)]
+            reads = {node.attr for node in ast.walk(limit) if isinstance(node, ast.Attribute)}
             if counted in map(ast.unparse, sums) and not reads & model.variables.keys():
-                return ast.unparse(false)
+                return ast.unparse(failing)
     return ""
 
 

@@ -1,4 +1,4 @@
-"""Verdicts about runs for every number of nodes, and what they rest on."""
+"""Verdicts from termination proofs for every number of nodes: temporal properties and properties of final states."""
 
 from __future__ import annotations
 
@@ -23,10 +23,10 @@ NO_LEMMA = "no @lemma of the model names this property in proves=: write one, or
 
 
 class EndingVerdicts:
-    """Answers questions about the runs of a model. report: whom to tell of a proof that fails its test."""
+    """Decides properties by proving termination. ``bug_notice`` is appended if a proof fails its validation."""
 
-    def __init__(self, request: Request, judge: Judge, report: str) -> None:
-        self._request, self._judge, self._report = request, judge, report
+    def __init__(self, request: Request, builder: Judge, bug_notice: str) -> None:
+        self._request, self._judge, self._report = request, builder, bug_notice
 
     @cached_property
     def _termination(self) -> Termination:
@@ -34,20 +34,20 @@ class EndingVerdicts:
 
         return Termination(self._request.model)
 
-    def about(self, one: Property | TemporalProperty) -> tuple[Verdict, list[str]]:
-        """The verdict about a property, and what it rests on, in words.
+    def about(self, prop: Property | TemporalProperty) -> tuple[Verdict, list[str]]:
+        """Return the verdict on a property, and notes on what its proof uses.
 
-        Raises ``ModelMistake`` or ``UsageError`` where the rules or a measure cannot be translated.
+        Raise ``ModelMistake`` or ``UsageError`` if a rule or a measure cannot be translated.
         """
         model, started = self._request.model, time.perf_counter()
 
-        def unknown(why: str, position: Position | None = None) -> tuple[Verdict, list[str]]:
+        def unknown(reason: str, position: Position | None = None) -> tuple[Verdict, list[str]]:
             seconds = time.perf_counter() - started
-            return self._judge.says(one, Outcome.UNKNOWN, why, position=position, seconds=seconds), []
+            return self._judge.says(prop, Outcome.UNKNOWN, reason, position=position, seconds=seconds), []
 
-        if isinstance(one, Property) and not is_explained(model, one.name):
+        if isinstance(prop, Property) and not is_explained(model, prop.name):
             return unknown(NO_LEMMA)
-        if isinstance(one, TemporalProperty) and not marked_names(type(model), MEASURE):
+        if isinstance(prop, TemporalProperty) and not marked_names(type(model), MEASURE):
             return unknown(NO_MEASURE)
         if forgets_nothing(model):
             return unknown("a message that was sent may arrive any number of times: use --engine explorer")
@@ -56,11 +56,11 @@ class EndingVerdicts:
 
         termination = self._termination
         try:
-            endings = termination.endings(one)
+            endings = termination.endings(prop)
         except ModelMistake as problem:
             return unknown(problem.problem, problem.position)
         try:
-            proof = termination.prove(one.name, endings)
+            proof = termination.prove(prop.name, endings)
             validated = termination.validate(proof)
         except NotShown as gap:
             return unknown(f"no proof found: {gap}")
@@ -69,8 +69,8 @@ class EndingVerdicts:
         except Wrong as problem:
             return unknown(f"the proof failed its test: {problem}. {self._report}", problem.position)
         seconds = time.perf_counter() - started
-        notes = [f"the proof of {one.name} uses the {told}" for told in termination.told(proof)]
-        notes.append(f"for {one.name}, {validated}")
+        notes = [f"the proof of {prop.name} uses the {part}" for part in termination.told(proof)]
+        notes.append(f"for {prop.name}, {validated}")
         path = self._request.option(CERTIFICATE)
-        notes += write_proof(path, self._request, one.name, partial(termination.certificate, proof))
-        return self._judge.says(one, Outcome.HOLDS, certificate=path, seconds=seconds), notes
+        notes += write_proof(path, self._request, prop.name, partial(termination.certificate, proof))
+        return self._judge.says(prop, Outcome.HOLDS, certificate=path, seconds=seconds), notes

@@ -1,7 +1,7 @@
-"""What an engine is, and the list of them: each answers a ``Request`` with a ``Run``.
+"""The interface and the registry of engines. An engine takes a ``Request`` and returns a ``Run``.
 
-An engine is a file in ``conclave/checking/engines``, with a class that is derived from ``Engine``. Whoever offers or
-asks engines (``conclave run --engine``, ``conclave check --engines``, ``auto``, the cross-checks) reads them here.
+Each module in ``engines/`` defines subclasses of ``Engine``. The command line, ``auto`` and the cross-checks discover
+them through ``engines()``.
 """
 
 from __future__ import annotations
@@ -18,56 +18,52 @@ from conclave.runs.request import Option, Request
 from conclave.runs.verdict import Run
 
 EXPLORER = "explorer"
-"""The engine that decides every property, and that checks of suites rest on."""
+"""The explicit-state engine. It decides every property, and suites rely on it."""
 AUTO = "auto"
-"""The engine that people get who choose none."""
 DIAGRAMS = "bdd"
-"""The engine that proves properties with decision diagrams."""
+"""The engine that proves properties with binary decision diagrams."""
 WITH_SETS, EXACTLY, CONFIRMS = "decision diagrams, links as sets", "decision diagrams, exact", "Z3 confirms a proof"
 """The phases that the engine ``bdd`` reports as its progress."""
 
 
 class Engine(ABC):
-    """One way to answer questions about a model."""
+    """A method of checking the properties of a model."""
 
     name: ClassVar[str]
     does: ClassVar[str]
-    """What it does, in a line."""
+    """A one-line description for the help text."""
     options: ClassVar[tuple[Option[Any], ...]] = ()
-    """What may be said to it besides."""
     proves: ClassVar[bool] = False
-    """Whether it may prove a property without an enumeration of states."""
+    """Whether it can prove a property without enumerating states."""
     is_second_opinion: ClassVar[bool] = False
-    """Whether cross-checks ask it what it says of a configuration that the explorer has looked at."""
+    """Whether cross-checks compare its verdicts with those of the explorer."""
 
     def decides(self, claim: Formula | None) -> bool:
-        """Whether it can decide properties of runs that are such a formula; None for properties of states."""
+        """Return whether the engine handles this temporal formula. None stands for state properties."""
         return True
 
     @abstractmethod
     def answer(self, request: Request) -> Run:
-        """The verdicts about a model; what it does not decide may be left to ``ask`` (``checking/ask.py``).
+        """Check the requested properties. ``run_engine`` reports those without a verdict as unknown.
 
-        Raises ``UsageError`` where the question makes no sense, ``ModelMistake`` where the model is outside of the
-        language.
+        Raise ``UsageError`` for an invalid request, and ``ModelMistake`` if the model is outside the language.
         """
 
 
 @cache
 def engines() -> Mapping[str, Engine]:
-    """All engines by name, the explorer first."""
+    """Return all engines by name, with the explorer first."""
     from conclave.checking import engines as package
 
     for module in iter_modules(package.__path__):
         import_module(f"{package.__name__}.{module.name}")
-    found = {kind.name: kind() for kind in _kinds_of(Engine)}  # type: ignore[type-abstract]
-    return dict(sorted(found.items(), key=lambda item: (item[0] != EXPLORER, item[0])))
+    by_name = {cls.name: cls() for cls in _kinds_of(Engine)}  # type: ignore[type-abstract]
+    return dict(sorted(by_name.items(), key=lambda item: (item[0] != EXPLORER, item[0])))
 
 
 def options_of_engines() -> set[str]:
-    """The names of all that may be said to one engine or another."""
     return {option.name for engine in engines().values() for option in engine.options}
 
 
-def _kinds_of(kind: type[Engine]) -> list[type[Engine]]:
-    return [below for one in kind.__subclasses__() for below in ([one] if hasattr(one, "name") else _kinds_of(one))]
+def _kinds_of(base: type[Engine]) -> list[type[Engine]]:
+    return [leaf for sub in base.__subclasses__() for leaf in ([sub] if hasattr(sub, "name") else _kinds_of(sub))]

@@ -1,4 +1,4 @@
-"""Find a model by its shipped name (``chang-roberts``) or by a path (``./my_election.py:MyElection``)."""
+"""Loads a model by its shipped name (``chang-roberts``) or by its path (``./my_election.py:MyElection``)."""
 
 from __future__ import annotations
 
@@ -25,26 +25,26 @@ from conclave.language.model import Model
 from conclave.language.step_properties import abstractions_of
 
 _read: dict[str, dict[Path, bytes | None]] = {}
-"""By module of a model, what stood in its file, which is the first, and in those that it may have imported."""
+"""For each loaded model module: the contents of its file (first) and of the sibling files that it may import."""
 
 
 def name_of(model: type[Model]) -> str:
-    """The shipped name of a model class: ``ChangRoberts`` is ``chang-roberts``."""
+    """Return the command-line name of a model class: ``chang-roberts`` for ``ChangRoberts``."""
     return re.sub(r"(?<=[a-z0-9])(?=[A-Z])", "-", model.__name__).lower()
 
 
 def shipped() -> dict[str, type[Model]]:
-    """Every shipped model by name, in order of file and definition."""
+    """Return all shipped models by name, in order of file and definition."""
     from conclave import models
 
-    found: dict[str, type[Model]] = {}
+    by_name: dict[str, type[Model]] = {}
     for module in pkgutil.iter_modules(models.__path__):
-        found.update(_named(importlib.import_module(f"conclave.models.{module.name}")))
-    return found
+        by_name.update(_named(importlib.import_module(f"conclave.models.{module.name}")))
+    return by_name
 
 
 def mistakes() -> dict[str, type[Model]]:
-    """Every shipped mistake by name: ``NoVoteOnDisk`` in ``mistakes/raft.py`` is ``raft-no-vote-on-disk``."""
+    """Return all shipped mistakes by name: ``NoVoteOnDisk`` in ``mistakes/raft.py`` is ``raft-no-vote-on-disk``."""
     from conclave.models import mistakes as folder
 
     return {
@@ -55,9 +55,9 @@ def mistakes() -> dict[str, type[Model]]:
 
 
 def shown_by(mistake: type[Model]) -> tuple[str, ...]:
-    """The property that a mistake violates, which is what one wants to see of it; none for other models.
+    """Return the property that a mistake is known to violate (its ``shows``), or nothing for other models.
 
-    One that is derived from a mistake, and is none itself, says ``shows = None``.
+    A correct subclass of a mistake sets ``shows = None``.
     """
     shows = getattr(mistake, "shows", None)
     if shows is None:
@@ -69,32 +69,32 @@ def shown_by(mistake: type[Model]) -> tuple[str, ...]:
 
 
 def find_model(name: str) -> type[Model]:
-    """The model class that ``name`` stands for.
+    """Return the model class for a shipped name or a path.
 
-    Raises ``UsageError`` where there is none such, ``ModelMistake`` where its file cannot be loaded.
+    Raise ``UsageError`` if there is no such model, and ``ModelMistake`` if its file cannot be loaded.
     """
     if name.endswith(".toml"):
         raise UsageError(f"{name} is a suite, not a model: conclave check {name} checks it")
-    file, _, title = name.rpartition(":")
-    if "/" in title or title.endswith(".py"):
-        file, title = name, ""
+    file, _, class_name = name.rpartition(":")
+    if "/" in class_name or class_name.endswith(".py"):
+        file, class_name = name, ""
     if file:
-        return _in_file(Path(file), title)
+        return _in_file(Path(file), class_name)
     module = f"conclave.models.{name.replace('-', '_')}"
     is_module = "." not in name and importlib.util.find_spec(module) is not None
-    known = _named(importlib.import_module(module)) if is_module else {}
-    if name not in known:
-        known = shipped()
-    if name in known:
-        return known[name]
-    made = mistakes()
-    if name in made:
-        return made[name]
-    own = [f"./{name}.py"] if name and Path(f"{name}.py").is_file() else []
-    close = own or difflib.get_close_matches(name.lower(), [*known, *made], n=1)
+    models = _named(importlib.import_module(module)) if is_module else {}
+    if name not in models:
+        models = shipped()
+    if name in models:
+        return models[name]
+    buggy = mistakes()
+    if name in buggy:
+        return buggy[name]
+    local = [f"./{name}.py"] if name and Path(f"{name}.py").is_file() else []
+    close = local or difflib.get_close_matches(name.lower(), [*models, *buggy], n=1)
     hint = f"; did you mean {close[0]}?" if close else "."
     raise UsageError(
-        f"there is no model {name or repr(name)}{hint} Shipped are {', '.join(known)}. "
+        f"there is no model {name or repr(name)}{hint} Shipped are {', '.join(models)}. "
         "A model of your own is a path: ./my_election.py:MyElection"
     )
 
@@ -104,7 +104,7 @@ def _named(module: ModuleType) -> dict[str, type[Model]]:
 
 
 def _models_in(module: ModuleType) -> list[type[Model]]:
-    """The models that a module defines: subclasses of ``Model`` with a rule, whose names are public; and its actors."""
+    """Return a module's actor systems and its public subclasses of ``Model`` that have a rule."""
     return _actors_in(module) + [
         value
         for value in vars(module).values()
@@ -117,18 +117,17 @@ def _models_in(module: ModuleType) -> list[type[Model]]:
 
 
 def _actors_in(module: ModuleType) -> list[type[Model]]:
-    """The models of the classes of actors that a module defines, except for those that are only a party's code."""
-    kinds: list[Any] = [one for one in vars(module).values() if inspect.isclass(one) and issubclass(one, Actor)]
-    kinds = [one for one in kinds if one.__module__ == module.__name__ and not one.__name__.startswith("_")]
-    if not kinds:
+    """Return the models of a module's actor classes, except for classes that only implement a party."""
+    classes: list[Any] = [v for v in vars(module).values() if inspect.isclass(v) and issubclass(v, Actor)]
+    classes = [cls for cls in classes if cls.__module__ == module.__name__ and not cls.__name__.startswith("_")]
+    if not classes:
         return []
     from conclave.actors.build import models_of
 
-    return models_of(tuple(dict.fromkeys(kinds)))
+    return models_of(tuple(dict.fromkeys(classes)))
 
 
 def models_in_file(path: Path) -> list[type[Model]]:
-    """The models that a file defines; raises as ``find_model`` does."""
     path = here(path)
     if not path.is_file():
         close = difflib.get_close_matches(path.name, [file.name for file in path.parent.glob("*.py")], n=1)
@@ -138,32 +137,32 @@ def models_in_file(path: Path) -> list[type[Model]]:
 
 
 def files_read() -> dict[Path, bytes]:
-    """What stood in the files of all models that were loaded from a path, and in those that they may have imported."""
+    """Return the contents, at load time, of all model files and of the siblings that they may import."""
     return {path: text for texts in _read.values() for path, text in texts.items() if text is not None}
 
 
 def loaded_from(model: type[Model]) -> dict[Path, bytes | None]:
-    """What stood in the file of a model that was loaded from a path, which is the first, and in those beside it."""
+    """Return the contents, at load time, of a model's file (first) and its siblings; empty if not loaded by path."""
     return _read.get(model.__module__, {})
 
 
-def _in_file(path: Path, title: str) -> type[Model]:
-    found = models_in_file(path)
-    if title:
-        chosen = [model for model in found if title in (model.__name__, name_of(model))]
+def _in_file(path: Path, class_name: str) -> type[Model]:
+    models = models_in_file(path)
+    if class_name:
+        chosen = [model for model in models if class_name in (model.__name__, name_of(model))]
         if chosen:
             return chosen[0]
-        names = ", ".join(model.__name__ for model in found) or "none with a rule"
-        raise UsageError(f"{path} defines no model {title}; it defines {names}")
-    refined = [one.model for model in found for one in abstractions_of(model).values()]
-    if len(concrete := [model for model in found if model not in refined]) == 1:
+        names = ", ".join(model.__name__ for model in models) or "none with a rule"
+        raise UsageError(f"{path} defines no model {class_name}; it defines {names}")
+    refined = [spec.model for model in models for spec in abstractions_of(model).values()]
+    if len(concrete := [model for model in models if model not in refined]) == 1:
         return concrete[0]
-    if not found:
+    if not models:
         raise UsageError(
             f"{path} defines no model: a subclass of conclave.Model with at least one @rule, or of conclave.Actor"
         )
-    names = " or ".join(f"{path}:{model.__name__}" for model in found)
-    raise UsageError(f"{path} defines {len(found)} models; say which: {names}")
+    names = " or ".join(f"{path}:{model.__name__}" for model in models)
+    raise UsageError(f"{path} defines {len(models)} models; say which: {names}")
 
 
 def _load(path: Path) -> ModuleType:
@@ -192,7 +191,7 @@ def _load(path: Path) -> ModuleType:
 
 
 def forget_edited() -> None:
-    """Have a model loaded anew whose file has been edited since, or one that it imports from beside it."""
+    """Unload each model whose file or imported siblings have been edited, so that the next use reloads it."""
     for name, texts in list(_read.items()):
         if any(_text(file) != text for file, text in texts.items()):
             del _read[name]
@@ -208,13 +207,13 @@ def _text(file: Path) -> bytes | None:
 
 
 def mistake_in(path: Path, problem: BaseException) -> ConclaveError:
-    """What an exception while loading a file of the user's amounts to, with the line in that file."""
+    """Convert an exception from importing a user's file into a ``ModelMistake`` with position and remedy."""
     cause: Any = problem.__cause__ if isinstance(problem, RuntimeError) and problem.__cause__ else problem
     if isinstance(cause, SyntaxError):
-        where = Position(cause.filename or str(path), cause.lineno or 1, cause.offset or 1)
+        position = Position(cause.filename or str(path), cause.lineno or 1, cause.offset or 1)
         if "codec can't decode" in str(cause.msg):
-            return ModelMistake("this is not text in UTF-8", "save the file as UTF-8", where)
-        return ModelMistake(f"Python cannot read this: {cause.msg}", "fix the syntax", where)
+            return ModelMistake("this is not text in UTF-8", "save the file as UTF-8", position)
+        return ModelMistake(f"Python cannot read this: {cause.msg}", "fix the syntax", position)
     place: Position | None = None
     for frame in [*traceback.extract_tb(problem.__traceback__), *traceback.extract_tb(cause.__traceback__)]:
         if Path(frame.filename) == path:
@@ -238,7 +237,6 @@ def mistake_in(path: Path, problem: BaseException) -> ConclaveError:
 
 
 def _remedy_of_undefined(name: str | None) -> str:
-    """What to write for a name that stands for nothing outside of all methods."""
     if name in Election.declared_parameters or name == "Node":
         return (
             f"write Election.{name} in an election (or the name of another base class, as in Crashes.{name}), "

@@ -1,7 +1,7 @@
-"""Formulas of linear time about systems all runs of which end: what the states have to be in which a run may end.
+"""Reduces an LTL formula to a state property, for systems in which all runs end.
 
-A run may end, and stay where it is for ever, in a state in which no step is possible that fairness owes. What holds in
-that state for ever decides most formulas, such as "eventually always p". So they become properties of states.
+A run may end, and stutter forever, in a state in which no fair step is enabled. That final state decides most formulas,
+such as "eventually always p".
 """
 
 from __future__ import annotations
@@ -17,22 +17,22 @@ from conclave.runs.horizon import HORIZONS
 
 
 class Resting:
-    """The property that a formula holds of every run that ends in a state, if runs may end there.
+    """The state property "if a run may end here, it satisfies the formula".
 
-    ends_at_horizon: whether a run also ends where all that it owes is a step beyond the horizon.
+    ends_at_horizon: whether a run also ends if its only fair steps would cross the horizon.
     """
 
-    def __init__(self, system: TransitionSystem, claim: Formula, ends_at_horizon: bool = False) -> None:
+    def __init__(self, system: TransitionSystem, formula: Formula, ends_at_horizon: bool = False) -> None:
         self._ignored = HORIZONS if ends_at_horizon else ()
         self._system = system
-        self._claim = normal(claim)
+        self._claim = normal(formula)
 
     @cached_property
     def predicate(self) -> Predicate:
-        """True where no run may end, or where the formula follows from how it ends. It may be false in vain."""
+        """True if no run may end in the state or the state implies the formula. Sufficient, but not necessary."""
         formulas, rules = StateFormulas(self._system), self._system.rules
         steps = [step for step in self._system.instances if rules[step.rule] not in self._ignored]
-        owed = [step.guard for step in steps if rules[step.rule].is_fair]
-        value = formulas.terms.or_(*owed, formulas.value(ending(self._claim)))
+        fair_guards = [step.guard for step in steps if rules[step.rule].is_fair]
+        value = formulas.terms.or_(*fair_guards, formulas.value(ending(self._claim)))
         checks = tuple(check for predicate in formulas.predicates.values() for check in predicate.checks)
         return Predicate("ends well", value, checks, formulas.fault)

@@ -1,8 +1,8 @@
-"""Bounded search over models whose counters simply grow.
+"""Bounded model checking without normalizing the counters.
 
-A state keeps how far counters are apart, so that each step may have to lower all of them. Runs of bounded length do not
-need that: there the numbers stay as they are, up to ``room``, and steps have little to do with each other. Whatever is
-found there is a run of the model itself, or nothing is said.
+A normalized state stores only the differences between counters, so any step may shift all of them, which makes all
+steps interfere. Runs of bounded length can keep absolute values up to a limit instead. A result is used only if it
+carries over to the original model.
 """
 
 from __future__ import annotations
@@ -30,7 +30,7 @@ from conclave.smt.symbolic_engines import SymbolicEngines
 
 
 class GrowingCounters:
-    """A model with counters that grow, up to what fits into as many bits as their distances, or one more."""
+    """A variant of a model with absolute counters, which have as many bits as the differences need, or one more."""
 
     def __init__(self, model: Model, states: Sequence[Property]) -> None:
         self._model = model
@@ -42,48 +42,48 @@ class GrowingCounters:
             or self.engines.system.compile_predicate("nobody is lost", _nobody_is_lost).is_always_true
         )
 
-    def check(self, k: int, one: Property, effort: Effort, listed: Callable[[], Goal]) -> SymbolicResult | None:
-        """What bounded search says about the k-th property; None where that does not hold for the model itself.
+    def check(self, k: int, prop: Property, effort: Effort, original_goal: Callable[[], Goal]) -> SymbolicResult | None:
+        """Check property ``k``. Return None if the result does not carry over to the original model.
 
-        listed: the property as one of the model itself, whose states are listed where that may help.
+        original_goal: the property in the original model, whose states are enumerated if that may help.
         """
-        goal = self.engines.goal(self.engines.system.predicates[k], one.scope)
-        return self._of_the_model(self.engines.search(goal, effort, listed), effort)
+        goal = self.engines.goal(self.engines.system.predicates[k], prop.scope)
+        return self._of_the_model(self.engines.search(goal, effort, original_goal), effort)
 
-    def decide_by_ends(self, claim: Formula, effort: Effort) -> SymbolicResult | None:
-        """The same of a formula of linear time; see ``finite_runs.py``."""
-        ends_well = Resting(self.engines.system, claim).predicate
+    def decide_by_ends(self, formula: Formula, effort: Effort) -> SymbolicResult | None:
+        """Like ``check``, for an LTL formula; see ``verdicts/finite_runs.py``."""
+        ends_well = Resting(self.engines.system, formula).predicate
         return self._of_the_model(self.engines.decide_by_ends(ends_well, effort), effort)
 
-    def _of_the_model(self, found: SymbolicResult, effort: Effort) -> SymbolicResult | None:
-        if found.listed or found.interrupted:
-            return found
-        if found.initial is not None:
-            return self._lowered(found)
+    def _of_the_model(self, result: SymbolicResult, effort: Effort) -> SymbolicResult | None:
+        if result.listed or result.interrupted:
+            return result
+        if result.initial is not None:
+            return self._lowered(result)
         if self._may_prove and self.engines.stays_within_bounds(effort):
-            return found
-        return None if found.outcome is Outcome.HOLDS else replace(found, depth=None)
+            return result
+        return None if result.outcome is Outcome.HOLDS else replace(result, depth=None)
 
-    def _lowered(self, found: SymbolicResult) -> SymbolicResult | None:
-        """The same run of the model itself; None where that ends at its horizon."""
+    def _lowered(self, result: SymbolicResult) -> SymbolicResult | None:
+        """Translate a counterexample to the original model. Return None if it crosses that model's horizon."""
         model, steps = self._model, []
-        assert found.initial is not None
-        for taken in replay(self.engines.system.model, found.initial, found.steps):
+        assert result.initial is not None
+        for taken in replay(self.engines.system.model, result.initial, result.steps):
             model.load(taken.before)
-            lowest = {replace(kind, spread=self._room): -low for kind, low in lowest_numbers(model).items()}
-            steps.append(raised(taken.step, lowest))
+            offsets = {replace(kind, spread=self._room): -low for kind, low in lowest_numbers(model).items()}
+            steps.append(raised(taken.step, offsets))
         try:
-            trace = replay(model, found.initial, steps)
+            trace = replay(model, result.initial, steps)
         except ReplayError:
             return None
-        return replace(found, steps=tuple(_own_step(Interpreter(model), one) for one in trace), is_lowered=True)
+        return replace(result, steps=tuple(_own_step(Interpreter(model), t) for t in trace), is_lowered=True)
 
 
 def _own_step(interpreter: Interpreter, taken: TraceStep) -> Step:
-    """The step as the model itself lists it, whose counters have other bounds."""
-    values = [one.value for one in taken.step.arguments]
-    own = interpreter.steps(taken.before, [taken.rule])
-    return next(one for one in own if [other.value for other in one.arguments] == values)
+    """Return the original model's step with the same argument values. Only the counters' types differ."""
+    values = [arg.value for arg in taken.step.arguments]
+    candidates = interpreter.steps(taken.before, [taken.rule])
+    return next(step for step in candidates if [arg.value for arg in step.arguments] == values)
 
 
 def _nobody_is_lost(m: Any) -> bool:

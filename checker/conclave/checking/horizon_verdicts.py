@@ -1,8 +1,8 @@
-"""No check mark for a property that holds only because the horizon cuts off runs that are going nowhere.
+"""Withholds "holds" if a liveness property holds only because the horizon cuts off runs that make no progress.
 
-The state graph tells the suspects (``liveness/in_vain.py``). From the horizon behind each, random runs go on with wider
-bounds (``runs/more_room.py``). One that reaches a goal clears the suspect, and all states before it. If none does, the
-property is unknown: nothing shows that it is violated, and nothing that it holds.
+The state graph yields candidates: states from which the goal may be unreachable (``liveness/in_vain.py``). Random walks
+continue beyond the horizon with wider bounds (``runs/more_room.py``). A walk that reaches a goal clears the candidate
+and its ancestors. If no walk does, the property is neither proved nor refuted: it is unknown.
 """
 
 from __future__ import annotations
@@ -33,24 +33,24 @@ from conclave.runs.replay import replay
 from conclave.runs.verdict import Outcome, Verdict
 
 SUSPECTS, WEAK_SUSPECTS = 60, 12
-"""So many are examined for an obligation, those with the most room first; each that is cleared clears many others."""
+"""Limits per obligation. Candidates with the most headroom come first, and clearing one clears many others."""
 WALKS = (25,) * 12 + (100,) * 2
-"""The lengths of the runs that have to fail behind a suspect."""
+"""A candidate stands only if walks of all these lengths miss the goal."""
 
 
-def unless_in_vain(runs: RunGraph, claim: Formula, valuation: Valuation, verdict: Verdict) -> Verdict:
-    """The verdict that a formula holds up to the horizon; or that this is unknown, with a run to a suspect."""
-    for obligation in obligations(claim) if runs.way_out is not None else ():
-        suspects = Suspects(runs, valuation, obligation, is_branching(claim))
-        state = _Examination(runs, suspects, obligation.goals, is_branching(claim)).uncleared()
+def unless_in_vain(runs: RunGraph, formula: Formula, valuation: Valuation, verdict: Verdict) -> Verdict:
+    """Return ``verdict``, or "unknown" with a trace to a candidate that cannot be cleared."""
+    for obligation in obligations(formula) if runs.way_out is not None else ():
+        candidates = Suspects(runs, valuation, obligation, is_branching(formula))
+        state = _Examination(runs, candidates, obligation.goals, is_branching(formula)).uncleared()
         if state is None:
             continue
-        path = suspects.path(state)
+        path = candidates.path(state)
         trace = replay(runs.exploration.model, *runs.run(path.initial, path.steps))
         when = f"after {plural(len(trace), 'step')}" if len(trace) else "from the start"
         reason = (
             f"{when}, no run reaches {_in_words(obligation.goals)} before the horizon, although there is room for "
-            f"{' and '.join(suspects.cut_from(state))}; see this run, or widen the bounds if they are too narrow"
+            f"{' and '.join(candidates.cut_from(state))}; see this run, or widen the bounds if they are too narrow"
         )
         position = trace.steps[-1].position if trace.steps else None
         return replace(verdict, outcome=Outcome.UNKNOWN, trace=trace, reason=reason, position=position, vacuous=None)
@@ -58,10 +58,10 @@ def unless_in_vain(runs: RunGraph, claim: Formula, valuation: Valuation, verdict
 
 
 def _in_words(goals: Sequence[Formula]) -> str:
-    """The goals; without excuses such as "no leader can be elected" or "faults go on", if there are others."""
+    """Format the goals. Exemptions such as "no leader can be elected" are omitted if there are other goals."""
     parts = [part for goal in goals for part in _alternatives(goal)]
-    told = dict.fromkeys([part for part in parts if not isinstance(part, Not | StepAtom)] or parts)
-    return " or ".join(f"'{part}'" for part in told)
+    shown = dict.fromkeys([part for part in parts if not isinstance(part, Not | StepAtom)] or parts)
+    return " or ".join(f"'{part}'" for part in shown)
 
 
 def _alternatives(goal: Formula) -> list[Formula]:
@@ -69,45 +69,46 @@ def _alternatives(goal: Formula) -> list[Formula]:
 
 
 class _Examination:
-    """Looks behind the horizon for the goals of one obligation."""
+    """Searches beyond the horizon for the goals of one obligation. ``any_rule``: also take unfair steps."""
 
-    def __init__(self, runs: RunGraph, suspects: Suspects, goals: Sequence[Formula], takes_all: bool) -> None:
-        self._runs, self._suspects, self._goals, self._takes_all = runs, suspects, goals, takes_all
+    def __init__(self, runs: RunGraph, candidates: Suspects, goals: Sequence[Formula], any_rule: bool) -> None:
+        self._runs, self._suspects, self._goals, self._takes_all = runs, candidates, goals, any_rule
         self._random = Random(0)
 
     def uncleared(self) -> int | None:
-        """A suspect that no run with more room clears, a near one; None if none is found."""
-        every, tried, roomy = self._suspects.by_room()
-        if not every.any():
+        """Return a shallow candidate that no walk clears, or None if none is found."""
+        candidates, tried, spacious = self._suspects.by_room()
+        if not candidates.any():
             return None
-        left = (every if self._runs.more_room.is_wider else tried).copy()
-        depth, found, weak = self._suspects.depth, None, 0
+        todo = (candidates if self._runs.more_room.is_wider else tried).copy()
+        depth, best, weak = self._suspects.depth, None, 0
         for k in range(SUSPECTS):
-            ranked = (left & tried & roomy, left & tried, left & roomy, left) if found is None else (left,)
-            states = next((np.flatnonzero(one) for one in ranked if one.any()), None)
-            weak += not (left & tried).any()
+            # Prefer the strongest candidates. Once one stands, look only for a shallower one.
+            ranked = (todo & tried & spacious, todo & tried, todo & spacious, todo) if best is None else (todo,)
+            states = next((np.flatnonzero(mask) for mask in ranked if mask.any()), None)
+            weak += not (todo & tried).any()
             if states is None or weak > WEAK_SUSPECTS:
                 break
-            is_nearest = k % 2 == 0 or found is not None
+            is_nearest = k % 2 == 0 or best is not None
             state = int(states[np.argmin(depth[states]) if is_nearest else self._random.randrange(states.size)])
             cleared = self._cleared(state)
             if cleared is not None:
-                left &= ~cleared
+                todo &= ~cleared
             elif is_nearest:
                 return state
             else:
-                found = state
-                left &= tried & (depth < depth[state])
-        return found
+                best = state
+                todo &= tried & (depth < depth[state])
+        return best
 
     def _cleared(self, state: int) -> BoolArray | None:
-        """The states from which a goal is reached with more room, this one included; None if no run shows that."""
-        room, ends = self._runs.more_room, self._suspects.ends_from(state)
-        own = [one for one in room.model.rules if one.kind is not RuleKind.FAULT]
-        due = [rule for rule in own if rule.is_fair]
-        for steps, rules in zip(WALKS, cycle((due, own, own, room.model.rules) if self._takes_all else (due,))):
+        """Walk beyond the horizon from ``state``. Return the cleared states, or None if no walk succeeds."""
+        wide, ends = self._runs.more_room, self._suspects.ends_from(state)
+        normal = [rule for rule in wide.model.rules if rule.kind is not RuleKind.FAULT]
+        fair = [rule for rule in normal if rule.is_fair]
+        for steps, rules in zip(WALKS, cycle((fair, normal, normal, wide.model.rules) if self._takes_all else (fair,))):
             end = int(ends[self._random.randrange(ends.size)])
-            if room.walks_to(room.state(self._runs.exploration.state(end)), rules, self._is_goal, steps, self._random):
+            if wide.walks_to(wide.state(self._runs.exploration.state(end)), rules, self._is_goal, steps, self._random):
                 return self._suspects.before(end)
         return None
 
@@ -118,17 +119,16 @@ class _Examination:
             return False
 
     def _goals_met(self, step: Step, state: State) -> Iterator[bool]:
-        room = self._runs.more_room
+        wide = self._runs.more_room
         for goal, parts in zip(self._goals, self._parts_of_goals, strict=True):
             if isinstance(goal, StepAtom):
                 yield any(name.matches(step.rule, step.arguments) for name in parts)
             else:
-                values = {one.name: np.array([room.holds(one, applied(one), state)]) for one in parts}
+                values = {atom.name: np.array([wide.holds(atom, applied(atom), state)]) for atom in parts}
                 yield bool(Valuation(values, {}).states(goal, 1)[0])
 
     @cached_property
     def _parts_of_goals(self) -> list[list[Any]]:
-        """For each goal the steps that it names, or its predicates."""
         model = self._runs.more_room.model
         return [
             list(step_names(model, goal.name) if isinstance(goal, StepAtom) else atoms_of(goal).values())

@@ -1,7 +1,7 @@
-"""The engines that get turns once the explorer is far from its end: decision diagrams, and random runs.
+"""The portfolio scheduler: starts BDDs and random simulation once the explorer is far from finishing.
 
-They take cores from the explorer. So while its states will probably fit, diagrams get a short trial, and go on only if
-a proof is likely. The others have their full turns when the states will not fit, or when the explorer takes long.
+These engines take cores from the explorer. While its states will probably fit into memory, BDDs get a short trial and
+continue only if a proof looks likely. Both get full time slices if the states will not fit or the explorer is slow.
 """
 
 from __future__ import annotations
@@ -19,32 +19,32 @@ from conclave.runs.request import Request
 
 RANDOM = "simulate"
 FAR = 3
-"""The explorer is far from its end if it will probably find so many times the states that it has."""
+"""The explorer is far from finishing if the forecast exceeds its current state count by this factor."""
 SOON = 10.0
-"""Seconds for which a forecast is believed that it is near its end."""
+"""A forecast that the explorer is nearly done is trusted only this early in the search."""
 LONG = 30.0
-"""Seconds after which the explorer counts as far from its end, whatever the forecast is."""
+"""After this time, the explorer counts as far from finishing regardless of the forecast."""
 TRIAL = 5.0
-"""Seconds after which diagrams that promise nothing give way to an explorer whose states will fit."""
+"""After this time, unpromising BDDs yield to an explorer whose states will fit."""
 PATIENCE = 45.0
-"""Seconds for which the explorer leaves its cores to promising diagrams; after them, all have their full turns."""
+"""How long the explorer pauses for promising BDDs. Afterwards, all engines run in parallel."""
 RANDOM_FOR = 20.0
-"""Seconds for which random runs go on."""
 ENOUGH = 120.0
-"""Seconds after which the other engines have had their turns, if a property of runs is open."""
+"""After this time, the other engines are no longer expected to decide an open temporal property."""
 BYTES = 25
-"""For each state of the forecast: a state takes 10 to 16, and the forecast is too low by half at least."""
+"""Memory per forecast state. A state takes 10 to 16 bytes, and the forecast is too low by at least half."""
 
 
 class LaterTurns:
-    """Starts these engines beside an explorer that says how far it is. hear: is told of each answer, in a thread.
+    """Starts and stops the BDD and simulation workers according to the explorer's progress.
 
-    is_near_its_end: of the explorer, by the forecast.
-    left_out: the properties that have turned out not to be asked of this configuration.
+    on_verdict: called with each worker's verdicts, from a background thread.
+    is_near_end: whether the forecast says that the explorer is nearly done.
+    left_out: the properties that turned out not to apply to this configuration.
     """
 
-    def __init__(self, request: Request, hear: Callable[[Found], None]) -> None:
-        self._request, self._hear, self._forecast = request, hear, Forecast()
+    def __init__(self, request: Request, on_verdict: Callable[[Found], None]) -> None:
+        self._request, self._hear, self._forecast = request, on_verdict, Forecast()
         self._begun: Deadline | None = None
         self._diagrams: Companion | None = None
         self._random: Companion | None = None
@@ -54,11 +54,11 @@ class LaterTurns:
         self.left_out = frozenset[str]()
 
     def watch(self, progress: Progress) -> None:
-        """Start or stop what is due."""
+        """Update the forecast from the explorer's progress, and start or stop workers accordingly."""
         request, memory = self._request, self._request.memory
         if progress.memory and progress.states and not progress.has_all_states:
             self._forecast.note(progress)
-            # Up to symmetry, most states take no memory.
+            # With symmetry reduction, most states take no memory.
             self._bytes = min(BYTES, 2 * progress.memory / progress.states)
             self.is_near_its_end = progress.seconds < SOON and 0 < self._forecast.states <= FAR * progress.states
         if self._begun is None:
@@ -68,7 +68,7 @@ class LaterTurns:
             self._begun = Deadline()
             self._start_diagrams()
         self.left_out |= frozenset() if self._told is None else self._told.left_out
-        if self._is_promising or (self.doing and self._told is None):  # compiling is no part of the trial
+        if self._is_promising or (self.doing and self._told is None):  # compiling is not part of the trial
             self._promised_at = self._elapsed
         if progress.memory > memory // 2 and not self.go_first(progress):
             self._is_put_off = False
@@ -77,14 +77,14 @@ class LaterTurns:
             if self._is_put_off:
                 self._start_diagrams()
             if self._random is None and self.doing != CONFIRMS and self._elapsed > TRIAL:
-                briefly = replace(request, deadline=Deadline(RANDOM_FOR))
-                self._random = Companion(briefly, RANDOM, memory // 8, self._hear, is_eager=True)
+                brief = replace(request, deadline=Deadline(RANDOM_FOR))
+                self._random = Companion(brief, RANDOM, memory // 8, self._hear, is_eager=True)
         elif self._elapsed > self._promised_at + TRIAL and self._diagrams is not None and self.doing:
             self._diagrams.stop()
             self._is_put_off = True
 
     def go_first(self, progress: Progress) -> bool:
-        """Whether the explorer had better wait: a proof is likely, or the only hope, and needs its cores or memory."""
+        """Return whether the explorer should yield to a BDD proof that is likely or is the only hope."""
         if self.doing and self._elapsed < TRIAL and self.will_not_fit():
             return True
         is_tight = progress.memory > self._request.memory // 2
@@ -92,25 +92,22 @@ class LaterTurns:
 
     @property
     def doing(self) -> str:
-        """What the diagrams are at; empty if they are not at work."""
+        """The current phase of the BDD worker, or "" if it is not running."""
         if self._diagrams is None or self._diagrams.has_ended:
             return ""
         return "decision diagrams" if self._told is None else self._told.doing
 
     @property
     def are_over(self) -> bool:
-        """Whether each has had its turn."""
         return self._elapsed > max(ENOUGH, self._promised_at + TRIAL)
 
     def will_not_fit(self) -> bool:
-        """Whether the explorer will probably run out of memory."""
         return self._begun is not None and self._forecast.states * self._bytes > self._request.memory
 
     def stop(self) -> None:
-        """End their processes."""
-        for one in (self._diagrams, self._random):
-            if one is not None:
-                one.stop()
+        for worker in (self._diagrams, self._random):
+            if worker is not None:
+                worker.stop()
 
     def _start_diagrams(self) -> None:
         self._is_put_off = False

@@ -1,7 +1,7 @@
-"""The most and the fewest messages and steps of any run until a leader is agreed on: exact, over all runs.
+"""Message and step complexity: the exact minimum and maximum over all runs, until a leader is agreed on.
 
-Messages are counted when they are sent, those to nodes that are down included; a message that the network doubles was
-sent once. Steps of the environment (crashes and the like) are steps.
+A message counts when it is sent, even to a crashed node. A duplicate made by the network does not count. Steps of the
+environment, such as crashes, count as steps.
 """
 
 from __future__ import annotations
@@ -25,59 +25,59 @@ from conclave.runs.trace import Trace
 from conclave.runs.verdict import WHAT, Bound, Cost
 
 LARGE = 200_000
-"""In graphs with more transitions, a run with the fewest messages may take more steps than it has to."""
+"""With more transitions than this, the run shown for the fewest messages may contain needless steps."""
 
 
 def costs_of(runs: RunGraph) -> tuple[Cost, ...]:
-    """How many messages and steps the runs of a model take, with runs that attain the bounds.
+    """Return bounds on messages and steps, with runs that attain them.
 
-    For an election first until all live nodes agree on a live leader, then in all, until nothing has to happen any
-    more; for another model in all only. Raises ``ModelFault`` where the goal cannot be evaluated in some state.
+    Costs are counted over whole runs and, for an election, also until all live nodes agree on a live leader. Raise
+    ``ModelFault`` if the goal cannot be evaluated in some state.
     """
     goal = goal_of(runs.exploration.model)
-    found = []
-    for what in ("messages", "steps"):
-        weights = messages_of(runs) if what == "messages" else _steps_of(runs)
-        # to stay where nothing has to happen is no step
+    costs = []
+    for unit in ("messages", "steps"):
+        weights = messages_of(runs) if unit == "messages" else _steps_of(runs)
+        # stuttering at the end of a run is free
         weights = np.insert(weights, runs.graph.offsets[runs.linear.idle + 1], 0)
         if goal is not None:
-            found.append(_until_goal(runs, what, goal, weights))
-        found.append(_in_all(runs, what, weights))
-    return tuple(sorted(found, key=lambda cost: WHAT.index(cost.what)))
+            costs.append(_until_goal(runs, unit, goal, weights))
+        costs.append(_in_all(runs, unit, weights))
+    return tuple(sorted(costs, key=lambda cost: WHAT.index(cost.what)))
 
 
-def _until_goal(runs: RunGraph, what: str, goal: Atom, weights: NDArray[Any]) -> Cost:
+def _until_goal(runs: RunGraph, unit: str, goal: Atom, weights: NDArray[Any]) -> Cost:
     runs.evaluate([goal])
     if runs.values(goal).fault >= 0:
         raise ModelFault(f"in some state it cannot be told whether {goal.name}")
     graph, reached = runs.linear.graph, runs.linear.extended(runs.values(goal).holds)
     bounds = engine.bounds(graph, reached, edge_weights=weights, fairness=runs.linear.fairness)
-    # where a run that reaches the goal takes as many as any, it makes the better story
+    # among maximal runs, prefer one that reaches the goal
     reaches = bounds.most_to_goal.value is not None and bounds.most_to_goal.value == bounds.most.value
     most = bounds.most_to_goal if reaches else bounds.most
     fewest = _lightest(graph, reached, weights, bounds.fewest_to_goal)
     ends = [fewest, most, bounds.fewest_to_end, bounds.most_to_end]
-    return Cost(what, goal.name, *(_confirmed(runs, what, goal, bound) for bound in ends))
+    return Cost(unit, goal.name, *(_confirmed(runs, unit, goal, bound) for bound in ends))
 
 
-def _in_all(runs: RunGraph, what: str, weights: NDArray[Any]) -> Cost:
+def _in_all(runs: RunGraph, unit: str, weights: NDArray[Any]) -> Cost:
     graph = runs.linear.graph
     nowhere = np.zeros(graph.states, np.bool_)
     bounds = engine.bounds(graph, nowhere, edge_weights=weights, fairness=runs.linear.fairness)
     ends = bounds.most_to_end.value is not None and bounds.most_to_end.value == bounds.most.value
-    most = _confirmed(runs, what, None, bounds.most_to_end if ends else bounds.most)
+    most = _confirmed(runs, unit, None, bounds.most_to_end if ends else bounds.most)
     lightest = _lightest(graph, graph.terminal, weights, bounds.fewest_to_end)
-    fewest = _confirmed(runs, what, None, lightest)
-    return Cost(f"all {what}", "only optional steps are enabled", fewest, most, Bound(None), Bound(None))
+    fewest = _confirmed(runs, unit, None, lightest)
+    return Cost(f"all {unit}", "only optional steps are enabled", fewest, most, Bound(None), Bound(None))
 
 
-def _lightest(graph: Graph, goal: NDArray[np.bool_], weights: NDArray[Any], found: engine.Extreme) -> engine.Extreme:
-    """The same bound, in graphs that are not large by a run without needless steps."""
-    return engine.lightest(graph, goal, weights) if graph.transitions <= LARGE else found
+def _lightest(graph: Graph, goal: NDArray[np.bool_], weights: NDArray[Any], bound: engine.Extreme) -> engine.Extreme:
+    """Return the same minimum with a run free of needless steps, unless the graph is large."""
+    return engine.lightest(graph, goal, weights) if graph.transitions <= LARGE else bound
 
 
 def goal_of(model: Model) -> Atom | None:
-    """What is to be reached; None for a model that is no election."""
+    """Return the predicate "a leader is agreed on", or None if the model is not an election."""
     if not isinstance(model, Election):
         return None
     from conclave.specs.election import agreed
@@ -86,45 +86,44 @@ def goal_of(model: Model) -> Atom | None:
 
 
 def messages_of(runs: RunGraph) -> NDArray[Any]:
-    """For each transition of the graph, how many messages it sends."""
     sends = [instance.sends for instance in runs.exploration.system.instances]
     return weigh_transitions(runs.exploration, sends, runs.graph.offsets)
 
 
 def _steps_of(runs: RunGraph) -> NDArray[Any]:
-    """For each transition of the graph, how many steps it is: one, unless it leads beyond the horizon."""
+    """Return 1 for each transition, except 0 for those that cross the horizon."""
     if not runs.exploration.system.horizon:
         return np.ones(runs.graph.transitions, np.uint8)
     return (~runs.labels.horizon()[runs.graph.labels]).astype(np.uint8)
 
 
-def _confirmed(runs: RunGraph, what: str, goal: Atom | None, bound: engine.Extreme) -> Bound:
-    """A bound with its run, replayed and counted again by the interpreter."""
+def _confirmed(runs: RunGraph, unit: str, goal: Atom | None, bound: engine.Extreme) -> Bound:
+    """Replay the run that attains a bound, and recount its cost in the interpreter."""
     model = runs.exploration.model
     if bound.lasso is not None:
         initial, steps, loop_start = runs.lasso(bound.lasso)
         trace = replay(model, initial, steps, loop_start)
-        if not count_of(trace, what, loop_start):
-            raise ReplayError(f"the run that is to take {what} without end takes none in its loop")
+        if not count_of(trace, unit, loop_start):
+            raise ReplayError(f"the run that is to take {unit} without end takes none in its loop")
         _check_goal(trace, goal, reached=False)
         return Bound(None, trace, unbounded=True, fair=bound.fair)
     if bound.path is None:
         return Bound(bound.value)
     trace = replay(model, *runs.run(bound.path.initial, bound.path.steps))
-    if count_of(trace, what) != bound.value:
-        raise ReplayError(f"a run that is to take {bound.value} {what} takes {count_of(trace, what)}")
+    if count_of(trace, unit) != bound.value:
+        raise ReplayError(f"a run that is to take {bound.value} {unit} takes {count_of(trace, unit)}")
     _check_goal(trace, goal, reached=None)
     return Bound(bound.value, trace)
 
 
-def count_of(trace: Trace, what: str, first: int = 0) -> int:
-    """How many messages or steps the run takes after its first few steps."""
+def count_of(trace: Trace, unit: str, first: int = 0) -> int:
+    """Count the messages or steps of a trace, skipping the ``first`` steps."""
     steps: Sequence[Any] = trace.steps[first:]
-    return len(steps) if what == "steps" else sum(len(step.sent) for step in steps)
+    return len(steps) if unit == "steps" else sum(len(step.sent) for step in steps)
 
 
 def _check_goal(trace: Trace, goal: Atom | None, reached: bool | None) -> None:
-    """The goal must not hold before the last state; nor there, if ``reached`` is false."""
+    """Check that the goal is false before the last state, and also in the last state if ``reached`` is False."""
     if goal is None:
         return
     observer = Observer(trace.model)

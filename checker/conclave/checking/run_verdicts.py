@@ -1,4 +1,4 @@
-"""What an exploration amounts to beyond its states: temporal properties decided over all fair runs, and their cost."""
+"""The explorer's second phase: temporal properties, cost bounds and probabilities on the finished state graph."""
 
 from __future__ import annotations
 
@@ -24,61 +24,60 @@ CERTAIN = "under every fair scheduler, a leader is agreed on with probability 1;
 
 
 def with_runs(
-    exploration: Exploration, run: Run, bounds: bool, ask_chances: Callable[[RunGraph], Chances] | None
+    exploration: Exploration, result: Run, bounds: bool, get_chances: Callable[[RunGraph], Chances] | None
 ) -> Run:
-    """The run with the verdicts about temporal properties, and what runs cost and what is likely if asked for.
+    """Add the verdicts on temporal properties to ``result``, and costs and probabilities if requested.
 
-    ask_chances: what tells that; None where nobody asks.
-
-    Unknown is what the search, the memory, the time or somebody's Ctrl-C does not allow.
+    ``get_chances`` computes the probabilities, or is None. Anything that an incomplete search, the memory limit, the
+    deadline or Ctrl-C prevents is reported as unknown.
     """
-    judge, temporal = judge_of(exploration), exploration.request.chosen.temporal
+    builder, temporal = judge_of(exploration), exploration.request.chosen.temporal
     verdicts: dict[str, Verdict] = {}
     costs: tuple[Cost, ...] = ()
-    likely: Chances | None = None
+    chances: Chances | None = None
     notes: list[str] = []
-    interrupted, so_far = run.interrupted, ""
+    interrupted, so_far = result.interrupted, ""
     stopped = why_stopped(exploration) or (_stopped(exploration) if interrupted else "")
     if not stopped:
         try:
             if exploration.is_reduced:
-                _decide_by_representatives(exploration, judge, verdicts)
-                others = [one.name for one, _ in temporal if one.name not in verdicts]
-                if others:
+                _decide_by_representatives(exploration, builder, verdicts)
+                remaining = [prop.name for prop, _ in temporal if prop.name not in verdicts]
+                if remaining:
                     exploration = _one_by_one(exploration)
-                    notes.append(f"all states were searched one by one for {' and '.join(others)}")
+                    notes.append(f"all states were searched one by one for {' and '.join(remaining)}")
                     interrupted = exploration.interrupted
-                    judge, stopped = judge_of(exploration), why_stopped(exploration)
+                    builder, stopped = judge_of(exploration), why_stopped(exploration)
             elif exploration.search.is_remote:
                 exploration = _one_by_one(exploration)
                 notes.append("what runs do was decided on this machine, which searched all states again")
                 interrupted = exploration.interrupted
-                judge, stopped = judge_of(exploration), why_stopped(exploration)
-            left = [(one, claim) for one, claim in temporal if one.name not in verdicts]
-            if (left or bounds or ask_chances is not None) and not stopped:
+                builder, stopped = judge_of(exploration), why_stopped(exploration)
+            pending = [(p, formula) for p, formula in temporal if p.name not in verdicts]
+            if (pending or bounds or get_chances is not None) and not stopped:
                 runs = RunGraph(exploration)
-                evaluate_all(runs, left)
-                for one, claim in left:
+                evaluate_all(runs, pending)
+                for prop, formula in pending:
                     try:
-                        found = verdicts[one.name] = temporal_verdict(runs, one, claim, judge)
-                        if found.outcome is Outcome.HOLDS and (unseen := never_within_reach(runs, one, claim)):
-                            notes.append(unseen)
+                        verdict = verdicts[prop.name] = temporal_verdict(runs, prop, formula, builder)
+                        if verdict.outcome is Outcome.HOLDS and (note := never_within_reach(runs, prop, formula)):
+                            notes.append(note)
                     except MemoryError as problem:
-                        verdicts[one.name] = judge.says(one, Outcome.UNKNOWN, _out_of_memory(problem))
+                        verdicts[prop.name] = builder.says(prop, Outcome.UNKNOWN, _out_of_memory(problem))
                 if bounds:
                     from conclave.checking.message_bounds import costs_of
 
                     costs = costs_of(runs)
-                if ask_chances is not None:
-                    likely = ask_chances(runs)
+                if get_chances is not None:
+                    chances = get_chances(runs)
                 elif any(map(_is_endless, verdicts.values())) and _draws(exploration.model):
                     from conclave.checking.chances import is_certain
 
                     notes += [CERTAIN] if is_certain(runs) else []
         except MemoryError as problem:
             stopped = _out_of_memory(problem)
-        except ModelFault as fault:
-            stopped = fault.problem
+        except ModelFault as error:
+            stopped = error.problem
         except GaveUp:
             if not exploration.is_late:
                 raise
@@ -86,35 +85,35 @@ def with_runs(
         except (KeyboardInterrupt, Unfinished) as end:
             interrupted, so_far = not exploration.is_late, str(end)
             stopped = _stopped(exploration)
-    told = [verdicts.get(one.name, judge.says(one, Outcome.UNKNOWN, stopped)) for one, _ in temporal]
+    added = [verdicts.get(p.name, builder.says(p, Outcome.UNKNOWN, stopped)) for p, _ in temporal]
     if stopped and bounds:
         notes.append(f"messages and steps were not counted: {stopped}")
-    if stopped and ask_chances is not None:
+    if stopped and get_chances is not None:
         notes.append(
             f"{stopped}; known so far: {so_far}" if so_far else f"nothing is known of probabilities: {stopped}"
         )
-    if costs and judge.horizon:
+    if costs and builder.horizon:
         notes.append("messages and steps are counted up to the horizon")
     return replace(
-        run,
-        verdicts=(*run.verdicts, *told),
+        result,
+        verdicts=(*result.verdicts, *added),
         costs=costs,
-        chances=likely,
-        notes=(*run.notes, *notes),
+        chances=chances,
+        notes=(*result.notes, *notes),
         interrupted=interrupted,
     )
 
 
-def _decide_by_representatives(exploration: Exploration, judge: Judge, verdicts: dict[str, Verdict]) -> None:
-    """Enter the verdicts about those temporal properties, by name, that need no more than one state of many."""
+def _decide_by_representatives(exploration: Exploration, builder: Judge, verdicts: dict[str, Verdict]) -> None:
+    """Add to ``verdicts`` the temporal properties that can be decided on the symmetry-reduced graph."""
     from conclave.liveness.quotient_graph import QuotientGraph, TakesWholeGraph
 
     try:
         runs = QuotientGraph(exploration)
-        for one, claim in exploration.request.chosen.temporal:
+        for prop, formula in exploration.request.chosen.temporal:
             try:
-                evaluate_all(runs, [(one, claim)])
-                verdicts[one.name] = temporal_verdict(runs, one, claim, judge)
+                evaluate_all(runs, [(prop, formula)])
+                verdicts[prop.name] = temporal_verdict(runs, prop, formula, builder)
             except TakesWholeGraph:
                 pass
     except (TakesWholeGraph, MemoryError):
@@ -122,11 +121,11 @@ def _decide_by_representatives(exploration: Exploration, judge: Judge, verdicts:
 
 
 def _one_by_one(exploration: Exploration) -> Exploration:
-    """A search of all states, of which it is known how many they are; ``MemoryError`` if they will be too many."""
+    """Search again, locally and without symmetry. Raise ``MemoryError`` at once if the graph will not fit."""
     search, request = exploration.search, exploration.request
     room_beside(search.states, search.transitions, search.memory, request.memory)
-    beside = 0 if search.is_remote else search.memory
-    return explore(replace(request, memory=request.memory - beside), for_graph=True)
+    in_use = 0 if search.is_remote else search.memory
+    return explore(replace(request, memory=request.memory - in_use), for_graph=True)
 
 
 def _draws(model: Model) -> bool:
@@ -134,7 +133,6 @@ def _draws(model: Model) -> bool:
 
 
 def _is_endless(verdict: Verdict) -> bool:
-    """Whether a run refutes the property by going on for ever."""
     trace = verdict.trace
     return trace is not None and trace.loop_start is not None and trace.loop_start < len(trace)
 

@@ -1,4 +1,4 @@
-"""What a model may import from beside it: each folder has its own modules, whatever they are called."""
+"""Imports from a model's own folder. Each folder has its own modules, so equal names in two folders do not clash."""
 
 from __future__ import annotations
 
@@ -24,11 +24,11 @@ from conclave.base.sent_files import PACKAGE
 from conclave.language.source_places import LIBRARIES
 
 _known: dict[Path, dict[str, ModuleType]] = {}
-"""By folder, the modules that models have imported from it."""
+"""For each folder, the modules that models have imported from it."""
 
 
 def package_of(file: Path) -> tuple[str, Path]:
-    """The package that a file is in (empty for none), and the folder that the package stands in."""
+    """Return the package of a file ("" if none) and the folder that contains the top-level package."""
     home, package = file.parent, ""
     while (home / "__init__.py").is_file() and home.name.isidentifier():
         package = f"{home.name}.{package}".rstrip(".")
@@ -37,9 +37,9 @@ def package_of(file: Path) -> tuple[str, Path]:
 
 
 class FromSource(SourceFileLoader):
-    """Reads the source itself: bytecode that Python keeps is taken for that of a text of the same second and size.
+    """Always compiles the source, and writes no bytecode into the user's folder.
 
-    And it would be kept beside the author's file.
+    Python's cache misses an edit that keeps the file's size and happens within the same second.
     """
 
     def get_code(self, fullname: str) -> CodeType:
@@ -49,7 +49,7 @@ class FromSource(SourceFileLoader):
 
 
 class _FromFreshBytecode(FromSource):
-    """For modules that stand elsewhere, which may be many: Python's bytecode, unless it is of another text."""
+    """Uses cached bytecode unless it is stale. This is for the user's other modules, which may be many."""
 
     def get_code(self, fullname: str) -> CodeType:
         code = None if has_stale_bytecode(Path(self.path)) else SourceFileLoader.get_code(self, fullname)
@@ -57,52 +57,52 @@ class _FromFreshBytecode(FromSource):
 
 
 def has_stale_bytecode(path: Path) -> bool:
-    """Whether Python would take the bytecode of an older text of a file, as it does within the same second."""
+    """Return whether Python would use bytecode of an older version of a file, written within the same second."""
     bytecode = Path(cache_from_source(path))
     try:
-        now = path.stat()
+        source = path.stat()
         with bytecode.open("rb") as file:
-            is_older = os.fstat(file.fileno()).st_mtime_ns < now.st_mtime_ns
-            return is_older and int.from_bytes(file.read(12)[8:], "little") == int(now.st_mtime)
+            is_older = os.fstat(file.fileno()).st_mtime_ns < source.st_mtime_ns
+            return is_older and int.from_bytes(file.read(12)[8:], "little") == int(source.st_mtime)
     except OSError:
         return False
 
 
 @contextmanager
 def _read_from_source(places: list[Path]) -> Iterator[None]:
-    """While the block runs, what stands in these folders or below is imported from its source; no libraries are."""
+    """While the block runs, import modules under ``places`` from source. Libraries are not affected."""
 
-    def is_of_user(path: str) -> bool:
+    def is_user_dir(path: str) -> bool:
         return not is_library(path) and not Path(path).is_relative_to(PACKAGE) and os.path.isdir(path)
 
     def finder(path: str) -> FileFinder:
-        if not is_of_user(path):
+        if not is_user_dir(path):
             raise ImportError
         loader = FromSource if any(Path(path).is_relative_to(place) for place in places) else _FromFreshBytecode
         loaders = (ExtensionFileLoader, EXTENSION_SUFFIXES), (loader, SOURCE_SUFFIXES)
         return FileFinder(path, *loaders, (SourcelessFileLoader, BYTECODE_SUFFIXES))
 
-    def forget() -> None:
-        for path in list(filter(is_of_user, sys.path_importer_cache)):
+    def clear_finders() -> None:
+        for path in list(filter(is_user_dir, sys.path_importer_cache)):
             del sys.path_importer_cache[path]
 
-    forget()
+    clear_finders()
     sys.path_hooks.insert(0, finder)
     try:
         yield
     finally:
         sys.path_hooks.remove(finder)
-        forget()
+        clear_finders()
 
 
 @contextmanager
 def neighbors(folder: Path, home: Path) -> Iterator[None]:
-    """While the block runs, a model in ``folder`` can be loaded, whose package stands in ``home``.
+    """While the block runs, make modules in ``folder`` and in ``home`` importable, and hide other models' siblings.
 
-    Modules in both can be imported, and those beside other models cannot be met.
+    ``home`` contains the top-level package of the model.
     """
-    for other, modules in _known.items():
-        if other != folder:
+    for other_folder, modules in _known.items():
+        if other_folder != folder:
             for name in [name for name, module in modules.items() if sys.modules.get(name) is module]:
                 del sys.modules[name]
     sys.modules.update(_known.get(folder, {}))
@@ -117,48 +117,44 @@ def neighbors(folder: Path, home: Path) -> Iterator[None]:
             with suppress(ValueError):  # a model may have changed the path itself
                 sys.path.remove(str(place))
         new = set(sys.modules) - before
-        beside = {name: sys.modules[name] for name in new if _folder(name.partition(".")[0]) in places}
-        _known.setdefault(folder, {}).update(beside)
+        siblings = {name: sys.modules[name] for name in new if _folder(name.partition(".")[0]) in places}
+        _known.setdefault(folder, {}).update(siblings)
 
 
 def is_of_a_user(module: ModuleType) -> bool:
-    """Whether a module stands in a place of its own: not with Python, nor among installed libraries."""
+    """Return whether a module lies outside the standard library and installed packages."""
     places = [getattr(module, "__file__", None), *getattr(module, "__dict__", {}).get("__path__", ())]
     return any(isinstance(place, str) and not is_library(place) for place in places)
 
 
 @cache
 def is_library(path: str) -> bool:
-    """Whether a file or a folder belongs to Python or to an installed library."""
     return f"{path}{os.sep}".startswith(LIBRARIES) or not {"site-packages", "dist-packages"}.isdisjoint(
         Path(path).parts
     )
 
 
 def neighbor(folder: Path, name: str) -> ModuleType | None:
-    """A module that models in a folder have imported from beside them, by its name."""
     return _known.get(folder, {}).get(name)
 
 
 def neighboring_files(folder: Path) -> list[Path]:
-    """The files of all modules that models in a folder have imported from beside them."""
     return [Path(module.__file__) for module in _known.get(folder, {}).values() if module.__file__]
 
 
 def forget_neighbors(folder: Path) -> None:
-    """Have the modules beside the models in a folder imported anew when the next one is loaded."""
+    """Unload the siblings of the models in ``folder``, so that they are imported afresh."""
     for name in _known.pop(folder, {}):
         sys.modules.pop(name, None)
 
 
 def forget_neighbors_in(top: Path) -> None:
-    """Forget the folders of a tree whose modules Python has forgotten."""
+    """Drop the records of all folders under ``top``. The caller unloads their modules."""
     for folder in [folder for folder in _known if folder.is_relative_to(top)]:
         del _known[folder]
 
 
 def _folder(name: str) -> Path | None:
-    """The folder in which a module or package stands that has been imported."""
     module = sys.modules.get(name)
     places = [getattr(module, "__file__", None) or "", *getattr(module, "__path__", ())]
     place = Path(places[0] or places[-1])

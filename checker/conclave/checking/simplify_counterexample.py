@@ -1,6 +1,6 @@
-"""Counterexamples as they are told: in the order that is easiest to follow, with the numbers that nodes really have.
+"""Prepares counterexamples for display: reorders steps for readability, restores counter values, adds explanations.
 
-Each is confirmed anew before it is shown.
+Each reordered counterexample is confirmed again.
 """
 
 from __future__ import annotations
@@ -28,22 +28,22 @@ from conclave.runs.trace import Trace
 from conclave.runs.verdict import Outcome, Run, Verdict
 
 _MOMENT = 0.5
-"""Seconds for retelling when the time is up, or after Ctrl-C."""
+"""Time allowed for simplification after the deadline or Ctrl-C."""
 
 
-def retold(run: Run, explain: Collection[str] | None = None, deadline: Deadline | None = None) -> Run:
-    """The run with its counterexamples retold.
+def retold(result: Run, explain: Collection[str] | None = None, deadline: Deadline | None = None) -> Run:
+    """Return ``result`` with simplified counterexamples.
 
-    explain: the properties whose counterexamples get a reason why they could happen, which takes longest; None: all.
-    deadline: that of the command; after it, or after Ctrl-C, counterexamples stay as they are.
+    explain: the properties whose counterexamples also get an explanation, the slowest part. None means all.
+    deadline: the command's deadline. After it, or after Ctrl-C, counterexamples are left unchanged.
     """
-    if all(verdict.trace is None for verdict in run.verdicts):
-        return run
-    chosen = choose(run.model, [verdict.property for verdict in run.verdicts])
-    states = {one.name: one for one in chosen.states if not one.is_about_steps}
-    temporal = {one.name: (one, resolved(run.model, claim)) for one, claim in chosen.temporal}
+    if all(verdict.trace is None for verdict in result.verdicts):
+        return result
+    chosen = choose(result.model, [verdict.property for verdict in result.verdicts])
+    states = {prop.name: prop for prop in chosen.states if not prop.is_about_steps}
+    temporal = {prop.name: (prop, resolved(result.model, formula)) for prop, formula in chosen.temporal}
 
-    def again(verdict: Verdict) -> Verdict:
+    def reorder(verdict: Verdict) -> Verdict:
         if verdict.trace is None or verdict.outcome is not Outcome.VIOLATED:
             return verdict
         if verdict.property in states:
@@ -52,10 +52,10 @@ def retold(run: Run, explain: Collection[str] | None = None, deadline: Deadline 
             return _of_temporal(verdict, verdict.trace, *temporal[verdict.property])
         return verdict
 
-    asked = states | {name: claim for name, (_, claim) in temporal.items()}
-    asked = {name: one for name, one in asked.items() if explain is None or name in explain}
-    left = 0.0 if run.interrupted else None if deadline is None else deadline.left
-    limit = Deadline(None if left is None else left + _MOMENT)
+    targets = states | {name: formula for name, (_, formula) in temporal.items()}
+    targets = {name: target for name, target in targets.items() if explain is None or name in explain}
+    remaining = 0.0 if result.interrupted else None if deadline is None else deadline.left
+    limit = Deadline(None if remaining is None else remaining + _MOMENT)
 
     def in_time(change: Callable[[Verdict], Verdict], verdict: Verdict) -> Verdict:
         if deadline is None:
@@ -64,10 +64,10 @@ def retold(run: Run, explain: Collection[str] | None = None, deadline: Deadline 
             return change(verdict)
         return verdict
 
-    known: dict[State, list[StepOutcome]] = {}
-    told = [_as_it_is(in_time(again, verdict)) for verdict in run.verdicts]
-    told = [in_time(lambda one: _explained(one, asked.get(one.property), run.model, known), one) for one in told]
-    return replace(run, verdicts=tuple(told), interrupted=run.interrupted or limit.is_interrupted)
+    cache: dict[State, list[StepOutcome]] = {}
+    verdicts = [_as_it_is(in_time(reorder, verdict)) for verdict in result.verdicts]
+    verdicts = [in_time(lambda v: _explained(v, targets.get(v.property), result.model, cache), v) for v in verdicts]
+    return replace(result, verdicts=tuple(verdicts), interrupted=result.interrupted or limit.is_interrupted)
 
 
 def _as_it_is(verdict: Verdict) -> Verdict:
@@ -75,47 +75,46 @@ def _as_it_is(verdict: Verdict) -> Verdict:
 
 
 def _explained(
-    verdict: Verdict, asked: Property | Formula | None, model: Model, known: dict[State, list[StepOutcome]]
+    verdict: Verdict, target: Property | Formula | None, model: Model, cache: dict[State, list[StepOutcome]]
 ) -> Verdict:
-    """The verdict with the reason why its run could come to what it shows."""
-    if verdict.trace is None or verdict.outcome is not Outcome.VIOLATED or asked is None:
+    if verdict.trace is None or verdict.outcome is not Outcome.VIOLATED or target is None:
         return verdict
     keep_going()
-    why, trace = explained(verdict.trace, asked, model, known)
-    return replace(verdict, why=why, trace=trace)
+    explanation, trace = explained(verdict.trace, target, model, cache)
+    return replace(verdict, why=explanation, trace=trace)
 
 
-def _of_state(verdict: Verdict, trace: Trace, one: Property) -> Verdict:
-    """A run to a state retold; where it gets there sooner in another order, its reason says so."""
-    told = retell(trace, _of_states(one))
-    reason = verdict.reason if len(told) == len(trace) else why_refuted(one, told, is_shortest=False)
-    return replace(verdict, trace=told, reason=reason)
+def _of_state(verdict: Verdict, trace: Trace, prop: Property) -> Verdict:
+    """Reorder the trace to a bad state. If it gets shorter, rewrite the reason."""
+    simpler = retell(trace, _of_states(prop))
+    reason = verdict.reason if len(simpler) == len(trace) else why_refuted(prop, simpler, is_shortest=False)
+    return replace(verdict, trace=simpler, reason=reason)
 
 
-def _of_temporal(verdict: Verdict, trace: Trace, one: TemporalProperty, claim: Formula) -> Verdict:
-    """A lasso retold, and its reason, which speaks of steps by their numbers."""
-    if is_branching(claim) or trace.loop_start is None:
+def _of_temporal(verdict: Verdict, trace: Trace, prop: TemporalProperty, formula: Formula) -> Verdict:
+    """Reorder a lasso and rewrite its reason, which refers to steps by number."""
+    if is_branching(formula) or trace.loop_start is None:
         return verdict
-    trace = retell(trace, _of_runs(claim))
-    return replace(verdict, trace=trace, reason=refutation(trace, one, claim))
+    trace = retell(trace, _of_runs(formula))
+    return replace(verdict, trace=trace, reason=refutation(trace, prop, formula))
 
 
-def _of_states(one: Property) -> Callable[[Trace], bool]:
+def _of_states(prop: Property) -> Callable[[Trace], bool]:
     def refutes(trace: Trace) -> bool:
         keep_going()
         try:
-            return not holds_at_end(one, trace)
+            return not holds_at_end(prop, trace)
         except ConclaveError:
             return False
 
     return refutes
 
 
-def _of_runs(claim: Formula) -> Callable[[Trace], bool]:
+def _of_runs(formula: Formula) -> Callable[[Trace], bool]:
     def refutes(trace: Trace) -> bool:
         keep_going()
         try:
-            confirm_lasso(trace, claim)
+            confirm_lasso(trace, formula)
         except ReplayError:
             return False
         return True

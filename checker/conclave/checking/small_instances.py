@@ -1,4 +1,4 @@
-"""What was proved for every number of nodes is also asked of the smallest instances, by the search that finds all."""
+"""Tests a proof for every number of nodes against explicit-state searches of the smallest instances."""
 
 from __future__ import annotations
 
@@ -12,33 +12,31 @@ from conclave.language.model import Model
 from conclave.runs.request import Request
 
 NODES = 4
-"""Instances have so many nodes at most."""
 
 SECONDS = 0.5
-"""Each takes so long at most."""
 
 
 def violated_when_small(model: Model, names: Sequence[str]) -> dict[str, int]:
-    """Properties that some instance with few nodes violates, each with the smallest number of nodes that does."""
+    """Map each property that a small instance violates to the smallest such number of nodes."""
     from conclave.audit.discrepancy import AuditError
 
-    found: dict[str, int] = {}
+    smallest: dict[str, int] = {}
     for n in range(1, NODES + 1):
         try:
             small = type(model)(**{**model.parameters, "n": n})
             for name in _violated(small, names):
-                found.setdefault(name, n)
+                smallest.setdefault(name, n)
         except AuditError:
             raise
-        except ConclaveError:  # not every number of nodes may be possible
+        except ConclaveError:  # the model may reject this number of nodes
             continue
-    return found
+    return smallest
 
 
 def _violated(model: Model, names: Sequence[str]) -> Sequence[str]:
-    """Which properties are violated; those about earlier states, of which the search knows nothing, are left out.
+    """Return the violated properties, skipping those that refer to earlier states, which the search cannot check.
 
-    The search ends by itself when its time is up: nothing is interrupted, since the work goes on afterwards.
+    The search observes its own deadline. No alarm is set, because the caller continues afterwards.
     """
     try:
         request = Request(model, properties=names, deadline=Deadline(SECONDS), threads=1)
@@ -46,4 +44,4 @@ def _violated(model: Model, names: Sequence[str]) -> Sequence[str]:
     except GaveUp:
         return []
     except ModelMistake:
-        return [found for one in names for found in _violated(model, [one])] if len(names) > 1 else []
+        return [violated for name in names for violated in _violated(model, [name])] if len(names) > 1 else []

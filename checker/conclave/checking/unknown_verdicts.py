@@ -1,4 +1,4 @@
-"""The outcome where nothing at all is known about a configuration."""
+"""Results in which every property is unknown."""
 
 from __future__ import annotations
 
@@ -12,20 +12,19 @@ from conclave.runs.verdict import Judge, Outcome, Run
 STOPPED_AT_ERROR = "the search stopped at a model error; fix it first"
 
 
-def nothing_known(request: Request, engine: str, why: str, interrupted: bool = False) -> Run:
-    """Every property unknown for one reason."""
+def nothing_known(request: Request, engine: str, reason: str, interrupted: bool = False) -> Run:
     model, chosen = request.model, request.chosen
-    asked: list[Property | TemporalProperty] = [NO_MODEL_ERROR, *chosen.states, *(one for one, _ in chosen.temporal)]
-    judge = Judge(engine, scope_in_words(model))
-    verdicts = tuple(judge.says(one, Outcome.UNKNOWN, why) for one in asked)
+    props: list[Property | TemporalProperty] = [NO_MODEL_ERROR, *chosen.states, *(p for p, _ in chosen.temporal)]
+    builder = Judge(engine, scope_in_words(model))
+    verdicts = tuple(builder.says(prop, Outcome.UNKNOWN, reason) for prop in props)
     return Run(
         model, request.name, shown_parameters(model), verdicts, left_out=chosen.left_out, interrupted=interrupted
     )
 
 
 def not_compiled(request: Request, engine: str, problem: GaveUp) -> Run:
-    """Every property unknown because compiling the model was stopped."""
+    """Return the result for a model whose compilation timed out or was interrupted."""
     interrupted = isinstance(problem, Interrupted)
     remedy = "run it again to finish" if interrupted else "give more with --seconds"
-    why = f"{problem}, while the model was being compiled; {remedy}, or choose smaller parameters"
-    return nothing_known(request, engine, why, interrupted)
+    reason = f"{problem}, while the model was being compiled; {remedy}, or choose smaller parameters"
+    return nothing_known(request, engine, reason, interrupted)

@@ -1,4 +1,4 @@
-"""A certificate in a file, checked against the model that it names."""
+"""Verifies a certificate file against the model that it names."""
 
 from __future__ import annotations
 
@@ -31,10 +31,12 @@ from conclave.smt.solvers import session
 def check_certificate(
     path: Path, name: str | None = None, seconds: float | None = None
 ) -> tuple[Origin, CertificateCheck]:
-    """What the certificate in a file is about, and whether it is accepted.
+    """Return the origin of a certificate and whether it is accepted.
 
-    name: where to find the model, by default what the certificate says. seconds: the time limit for the solvers. Raises
-    ``UsageError`` if the file or its model cannot be found, ``ModelMistake`` if the model is invalid.
+    name: where to find the model; by default, the name in the certificate.
+    seconds: the time limit of the solvers.
+
+    Raise ``UsageError`` if the file or its model cannot be found, and ``ModelMistake`` if the model is invalid.
     """
     try:
         text = path.read_text(encoding="utf-8")
@@ -52,8 +54,8 @@ def check_certificate(
         return origin, checked_certificate(text, model, origin, Limits(seconds))
     with session():
         if title == ENDING:
-            about = _property_of_runs(origin, model)
-            return origin, Termination(model).check(text, about, Limits(seconds))
+            prop = _property_of_runs(origin, model)
+            return origin, Termination(model).check(text, prop, Limits(seconds))
         invariant = _state_property(origin, model)
         if invariant is NO_MODEL_ERROR or invariant.scope is not Scope.ALWAYS or not invariant.is_plain:
             raise UsageError(f"no certificate for every number of nodes is about {invariant.name}")
@@ -61,12 +63,12 @@ def check_certificate(
 
 
 def _model(origin: Origin, name: str) -> Model:
-    of = find_model(name)
-    model = bind(of, parse_parameters(of, [word for word in origin.parameters if not word.startswith(SIZE)]))
-    said = dict(word.partition("=")[::2] for word in origin.parameters)
-    sizes = {size.name: said.get(f"{SIZE}{size.name}", "") for size in open_sizes(model)}
-    found = {size: int(value) for size, value in sizes.items() if value.isdecimal()}
-    return resized(model, found) if found else model
+    cls = find_model(name)
+    model = bind(cls, parse_parameters(cls, [arg for arg in origin.parameters if not arg.startswith(SIZE)]))
+    settings = dict(arg.partition("=")[::2] for arg in origin.parameters)
+    sizes = {size.name: settings.get(f"{SIZE}{size.name}", "") for size in open_sizes(model)}
+    recorded = {size: int(value) for size, value in sizes.items() if value.isdecimal()}
+    return resized(model, recorded) if recorded else model
 
 
 def _state_property(origin: Origin, model: Model) -> Property:

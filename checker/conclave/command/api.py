@@ -1,7 +1,6 @@
-"""The checker as Python functions: for scripts, notebooks and tests.
+"""The Python interface, for scripts, notebooks and tests.
 
-Everything is imported where it is needed, since every model imports this package.
-Calls from several threads take turns.
+Imports are local because every model imports this module. Calls from several threads are serialized.
 """
 
 from __future__ import annotations
@@ -22,7 +21,7 @@ if TYPE_CHECKING:
 
 
 class _Unchosen(str):
-    """An engine that the caller has not chosen. Its name is the default that has been released."""
+    """Marks the default of ``engine``. It means "auto", but equals "explorer", as the released signature requires."""
 
 
 _ANY_ENGINE = _Unchosen("explorer")
@@ -45,12 +44,14 @@ def check(
         result = check(MyElection, n=3, crashes=1)
         result.violated["uniqueness"].trace
 
-    model: a class, a shipped name such as ``"bully"``, or a path such as ``"my_election.py:MyElection"``. properties:
-    a name or several; all if none is given. engine, seconds, memory (``"2G"``), threads: as the options of the command.
-    If no engine is chosen, it is ``"auto"``. options: those that are for the engine, such as ``{"depth": 30}``. All
-    else are parameters of the model.
+    model: a class, a shipped name such as ``"bully"``, or a path such as ``"my_election.py:MyElection"``.
+    properties: one or more names; by default, all.
+    engine: the name of an engine; by default, ``"auto"``.
+    seconds, memory, threads: limits as on the command line, such as ``memory="2G"``.
+    options: options of the engine, such as ``{"depth": 30}``.
+    parameters: the parameters of the model.
 
-    Raises ``UsageError`` where the question makes no sense, ``ModelMistake`` where the model is not as it has to be.
+    Raise ``UsageError`` for an invalid request, and ``ModelMistake`` for an invalid model.
     """
     from conclave.base.deadline import Deadline
     from conclave.base.errors import UsageError
@@ -60,7 +61,7 @@ def check(
     from conclave.checking.sizing import with_needed_sizes
     from conclave.language.warnings import issue
     from conclave.native.kernels.load_kernels import load_kernels
-    from conclave.reports import notebook  # noqa: F401 - draws what is returned
+    from conclave.reports import notebook  # noqa: F401  # registers the notebook display
     from conclave.runs.memory_limit import default_memory, parse_memory
     from conclave.runs.request import Request
 
@@ -68,13 +69,13 @@ def check(
     if deadline.seconds is not None:
         with deadline.paused():
             load_kernels()
-    name, kind = _found(model)
-    if "property" in parameters.keys() - kind.declared_parameters.keys():  # as the option of the command is called
+    name, cls = _found(model)
+    if "property" in parameters.keys() - cls.declared_parameters.keys():  # the command-line spelling
         raise UsageError(f"write properties={parameters['property']!r}")
-    for option in parameters.keys() - kind.declared_parameters.keys() & options_of_engines():
-        said = f"{{{option!r}: {parameters[option]!r}}}"
-        raise UsageError(f"{option} is an option of an engine: write options={said}")
-    bound = _bound(model, name, kind, parameters)
+    for option in parameters.keys() - cls.declared_parameters.keys() & options_of_engines():
+        literal = f"{{{option!r}: {parameters[option]!r}}}"
+        raise UsageError(f"{option} is an option of an engine: write options={literal}")
+    bound = _bound(model, name, cls, parameters)
     request = Request(
         bound,
         name,
@@ -84,13 +85,12 @@ def check(
         threads,
         options or {},
     )
-    run = retold(with_needed_sizes(request, ask(request, AUTO if engine is _ANY_ENGINE else engine)), None, deadline)
-    issue(run.warnings)
-    return run
+    result = retold(with_needed_sizes(request, ask(request, AUTO if engine is _ANY_ENGINE else engine)), None, deadline)
+    issue(result.warnings)
+    return result
 
 
 def _found(model: type[Model | Actor] | Model | str | PathLike[str]) -> tuple[str, type[Model]]:
-    """What a model is called, and its class."""
     from conclave.actors.actor import Actor
     from conclave.base.errors import UsageError
     from conclave.checking.find_model import find_model, forget_edited
@@ -105,20 +105,20 @@ def _found(model: type[Model | Actor] | Model | str | PathLike[str]) -> tuple[st
         from conclave.actors.build import model_class
 
         return model.__name__, model_class(model)
-    kind = model if isinstance(model, type) else type(model)
-    if not issubclass(kind, Model):
+    cls = model if isinstance(model, type) else type(model)
+    if not issubclass(cls, Model):
         raise UsageError(f"{model!r} is no model: give a class derived from Model or Actor, a shipped name, or a path")
-    return kind.__name__, kind
+    return cls.__name__, cls
 
 
-def _bound(model: object, name: str, kind: type[Model], parameters: Mapping[str, Any]) -> Model:
-    """The model with its parameters, which it may have already."""
+def _bound(model: object, name: str, cls: type[Model], parameters: Mapping[str, Any]) -> Model:
+    """Bind ``parameters``, unless ``model`` is already an instance."""
     from conclave.base.errors import UsageError
     from conclave.language.model import Model
     from conclave.language.parameter_words import bind, parameters_of_call
 
     if not isinstance(model, Model):
-        return bind(kind, parameters_of_call(kind, parameters))
+        return bind(cls, parameters_of_call(cls, parameters))
     if parameters:
         raise UsageError(f"{name} has its parameters already: give the class to choose others")
     return model
@@ -126,41 +126,41 @@ def _bound(model: object, name: str, kind: type[Model], parameters: Mapping[str,
 
 @INTERFACE.taken_by
 def explore(model: type[Model | Actor] | Model | str | PathLike[str], **asked: Any) -> StandalonePage:
-    """One page that explores a model by itself, as ``conclave explore --output`` writes it::
+    """Return a self-contained HTML page for exploring a model, like ``conclave explore --output``::
 
         explore("bully", n=3, crashes=1).save("bully.html")
 
-    In a notebook, the page is the value of the cell. The arguments are those of ``check``; *seconds* (60) and *memory*
-    are for properties of infinite runs, which are checked now. The page checks all others.
+    A notebook displays the page as the value of the cell. The arguments are those of ``check``. Temporal properties are
+    checked now, within *seconds* (default 60) and *memory*; the page itself checks the others.
     """
     from conclave.checking.sizing import fitted
     from conclave.reports.standalone.standalone_page import standalone_page
 
-    name, kind = _found(model)
-    parameters = {key: value for key, value in asked.items() if key in kind.declared_parameters}
-    bound = _bound(model, name, kind, parameters)
+    name, cls = _found(model)
+    parameters = {key: value for key, value in asked.items() if key in cls.declared_parameters}
+    bound = _bound(model, name, cls, parameters)
     limits = {"seconds": 60.0, **{key: value for key, value in asked.items() if key not in parameters}}
-    given = {key: bound.parameters[key] for key in kind.declared_parameters}
-    return standalone_page(name, fitted(bound), lambda names: check(kind, properties=names, **limits, **given))
+    given = {key: bound.parameters[key] for key in cls.declared_parameters}
+    return standalone_page(name, fitted(bound), lambda names: check(cls, properties=names, **limits, **given))
 
 
 @INTERFACE.taken_by
 def assert_holds(model: type[Model | Actor] | Model | str | PathLike[str], *properties: str, **asked: Any) -> None:
-    """Raise ``AssertionError`` unless these properties hold, or all if none is named::
+    """Raise ``AssertionError`` unless the named properties hold (by default, all)::
 
         def test_uniqueness():
             assert_holds(MyElection, "uniqueness", n=3)
 
-    The message has the sequence diagram of each counterexample. What is named but cannot be asked with these parameters
-    does not hold either: such a test would say nothing. Further arguments are those of ``check``.
+    The message includes a sequence diagram of each counterexample. A named property that does not apply to these
+    parameters also fails, since the test would be vacuous. Further arguments are those of ``check``.
     """
     __tracebackhide__ = True  # pytest shows the test that failed, not this function
     from conclave.reports.assertion import failure_text
 
     result = check(model, properties=properties, **asked)
-    empty = [f"{name} is not checked: {why}" for name, why in result.left_out.items()] if properties else []
-    if empty or not result.holds:
-        raise AssertionError("\n\n".join([failure_text(result), *empty]))
+    skipped = [f"{name} is not checked: {reason}" for name, reason in result.left_out.items()] if properties else []
+    if skipped or not result.holds:
+        raise AssertionError("\n\n".join([failure_text(result), *skipped]))
 
 
 @INTERFACE.taken_by
@@ -174,24 +174,27 @@ def conformance(
     start: Mapping[str, Any] | None = None,
     **parameters: Any,
 ) -> Conformance | None:
-    """Raise ``AssertionError`` unless an implementation does what a model does::
+    """Test an implementation against a model, and raise ``AssertionError`` if they diverge::
 
         def test_my_election():
             conformance("my_election.py", System, n=3, crashes=1)
 
-    model, parameters: as for ``check``. system: a class that starts the implementation, given the model and a function
-    ``send(source, target, message)``. It has these methods, all of which may be ``async``:
+    model, parameters: as for ``check``.
+    system: a class that starts the implementation, given the model and a function ``send(source, target, message)``.
+    steps: the maximum number of steps taken to cover the model's states.
+    runs: the number of random runs that follow.
+    run: names of steps; if given, only these steps are taken.
+    start: the initial values of variables for ``run``, if the model has several initial states.
 
-    * ``view(i)``: variables of the model by name, as node i has them; as many as one likes;
-    * ``step(rule, i)``: node i does by itself what the rule says;
-    * ``deliver(i, sender, message)``: node i gets a message, as the system itself has sent it;
-    * ``crash(i)`` and ``restart(i)``, where the model has them;
-    * if one likes, ``start()`` and ``close()``; and ``wants(i)``: the rules by which node i would take a step now.
+    ``system`` has these methods, any of which may be ``async``:
 
-    steps: the most that are taken to cover the states of the model. runs: so many random ones follow. run: the names of
-    steps, to take these alone; start: variables as they are before, where the model may start in several states.
+    - ``view(i)``: any subset of the model's variables at node i, by name.
+    - ``step(rule, i)``: node i performs the local step ``rule``.
+    - ``deliver(i, sender, message)``: node i receives a message, in the form in which the system sent it.
+    - ``crash(i)`` and ``restart(i)``, if the model has these faults.
+    - Optionally ``start()``, ``close()``, and ``wants(i)``: the rules that node i would perform now.
 
-    Returns how far the two were compared. Raises ``UsageError`` where they cannot be.
+    Return the coverage of the test. Raise ``UsageError`` if the two cannot be compared.
     """
     __tracebackhide__ = True
     from conclave.base.errors import ConclaveError
@@ -203,22 +206,22 @@ def conformance(
     from conclave.systems.conformance.side_by_side import Difference
 
     try:
-        name, kind = _found(model)
-        bound, doubt = fitted_with_doubt(_bound(model, name, kind, parameters))
-        pair = Pair(bound, system, doubt)
-        found = conform(pair, name, steps, runs) if run is None else follow(pair, start or {}, run)
+        name, cls = _found(model)
+        bound, caveat = fitted_with_doubt(_bound(model, name, cls, parameters))
+        pair = Pair(bound, system, caveat)
+        outcome = conform(pair, name, steps, runs) if run is None else follow(pair, start or {}, run)
     except ConclaveError as mistake:
-        raise mistake.with_traceback(None) from None  # what matters is where it was asked
-    if isinstance(found, Difference):
+        raise mistake.with_traceback(None) from None  # only the caller's frame matters
+    if isinstance(outcome, Difference):
         is_class = not isinstance(model, str | PathLike)
-        raise AssertionError(failure_text(pair, found, name, is_class)) from found.__cause__
-    return found
+        raise AssertionError(failure_text(pair, outcome, name, is_class)) from outcome.__cause__
+    return outcome
 
 
 def replay(trace: Trace) -> Actors:
-    """Take a counterexample of an ``Actor`` with live objects, and return these.
+    """Replay a counterexample of an ``Actor`` on live objects, and return them.
 
-    They run in this thread: they print, log, raise and stop at breakpoints as in any program::
+    The actors run in this thread, so printing, logging, exceptions and breakpoints work as usual::
 
         actors = replay(check(Raft, crashes=1).violated["uniqueness"].trace)
     """

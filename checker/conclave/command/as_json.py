@@ -1,4 +1,4 @@
-"""Results for machines: plain dictionaries of what ``run`` and ``check`` print."""
+"""Converts results to the plain dictionaries that ``--json`` prints."""
 
 from __future__ import annotations
 
@@ -11,81 +11,78 @@ from conclave.runs.trace import Trace
 from conclave.runs.verdict import Bound, Cost, Run, Verdict
 
 
-def run_as_dict(run: Run) -> dict[str, Any]:
-    """A run: sizes, a verdict and a trace for each property, figures for each rule."""
-    result: dict[str, Any] = {
-        "model": run.name,
-        "parameters": run.parameters,
-        "properties": {verdict.property: verdict_as_dict(verdict) for verdict in run.verdicts},
+def run_as_dict(result: Run) -> dict[str, Any]:
+    """Convert a result: statistics of the search and of each rule, and a verdict for each property."""
+    data: dict[str, Any] = {
+        "model": result.name,
+        "parameters": result.parameters,
+        "properties": {verdict.property: verdict_as_dict(verdict) for verdict in result.verdicts},
     }
-    figures = run.figures
-    if figures is not None:
-        result |= {
-            "states": figures.states,
-            "initial_states": figures.initial,
-            "transitions": figures.transitions,
-            "depth": figures.depth,
-            "terminal": figures.terminal,
-            "quiescent": figures.quiescent,
-            "complete": figures.complete,
-            "memory": figures.memory,
-            "bits": figures.bits,
-            "on_disk": figures.on_disk,
-            "resumed_at": figures.resumed,
-            "representatives": figures.representatives,
-            "seconds": {"search": round(figures.seconds, 4), "total": round(figures.total, 4)},
+    stats = result.figures
+    if stats is not None:
+        data |= {
+            "states": stats.states,
+            "initial_states": stats.initial,
+            "transitions": stats.transitions,
+            "depth": stats.depth,
+            "terminal": stats.terminal,
+            "quiescent": stats.quiescent,
+            "complete": stats.complete,
+            "memory": stats.memory,
+            "bits": stats.bits,
+            "on_disk": stats.on_disk,
+            "resumed_at": stats.resumed,
+            "representatives": stats.representatives,
+            "seconds": {"search": round(stats.seconds, 4), "total": round(stats.total, 4)},
         }
-    result["rules"] = {
-        rule.name: {"enabled": rule.enabled, "taken": rule.taken, "new": rule.fresh} for rule in run.rules
+    data["rules"] = {
+        rule.name: {"enabled": rule.enabled, "taken": rule.taken, "new": rule.fresh} for rule in result.rules
     }
-    if run.costs:
-        result["bounds"] = {cost.what: cost_as_dict(cost) for cost in run.costs}
-    if run.chances is not None:
-        result["chances"] = chances_as_dict(run.chances)
-    result["unreached"] = [
+    if result.costs:
+        data["bounds"] = {cost.what: cost_as_dict(cost) for cost in result.costs}
+    if result.chances is not None:
+        data["chances"] = chances_as_dict(result.chances)
+    data["unreached"] = [
         {"file": Position(lines.file, lines.first, 1).short_file, "first": lines.first, "last": lines.last}
-        for lines in run.unreached
+        for lines in result.unreached
     ]
-    result["notes"] = list(run.remarks)
-    result["warnings"] = [warning_as_dict(warning) for warning in run.warnings]
-    return result
+    data["notes"] = list(result.remarks)
+    data["warnings"] = [warning_as_dict(warning) for warning in result.warnings]
+    return data
 
 
 def warning_as_dict(warning: ModelWarning) -> dict[str, Any]:
-    """A warning; its position is null where it has none."""
     position = warning.position and position_as_dict(warning.position)
     return {"kind": warning.kind, "problem": warning.problem, "remedy": warning.remedy, "position": position}
 
 
 def verdict_as_dict(verdict: Verdict) -> dict[str, Any]:
-    """A verdict with its evidence."""
-    found: dict[str, Any] = {
+    data: dict[str, Any] = {
         "verdict": verdict.outcome.value,
         "scope": verdict.scope,
         "engine": verdict.engine,
         "trace": None if verdict.trace is None else verdict.trace.names,
     }
     if verdict.trace is not None and verdict.trace.loop_start is not None:
-        found["loop_start"] = verdict.trace.loop_start
+        data["loop_start"] = verdict.trace.loop_start
     if verdict.trace is not None:
-        found["initial"] = initial_as_dict(verdict.trace)
+        data["initial"] = initial_as_dict(verdict.trace)
     if verdict.trace is not None and any(step.output for step in verdict.trace):
-        found["output"] = [list(step.output) for step in verdict.trace]
+        data["output"] = [list(step.output) for step in verdict.trace]
     if verdict.reason:
-        found["reason"] = verdict.reason
+        data["reason"] = verdict.reason
     if verdict.why:
-        found["why"] = verdict.why
+        data["why"] = verdict.why
     if verdict.vacuous:
-        found["vacuous"] = verdict.vacuous
+        data["vacuous"] = verdict.vacuous
     if verdict.position:
-        found["position"] = position_as_dict(verdict.position)
+        data["position"] = position_as_dict(verdict.position)
     if verdict.certificate:
-        found["certificate"] = str(verdict.certificate)
-    return found
+        data["certificate"] = str(verdict.certificate)
+    return data
 
 
 def cost_as_dict(cost: Cost) -> dict[str, Any]:
-    """Bounds on messages or steps, and the runs that attain them."""
     ends = {
         "fewest": cost.fewest,
         "most": cost.most,
@@ -96,37 +93,37 @@ def cost_as_dict(cost: Cost) -> dict[str, Any]:
 
 
 def bound_as_dict(bound: Bound) -> dict[str, Any]:
-    """A bound: its value (null for no such run, or no bound), and a run that attains it or goes on without end."""
-    found: dict[str, Any] = {"value": bound.value, "unbounded": bound.unbounded}
+    """Convert a bound and its run. The value is null if there is no such run or the cost is unbounded."""
+    data: dict[str, Any] = {"value": bound.value, "unbounded": bound.unbounded}
     if bound.unbounded:
-        found["fair"] = bound.fair
+        data["fair"] = bound.fair
     if bound.trace is not None:
-        found |= {"trace": bound.trace.names, "initial": initial_as_dict(bound.trace)}
+        data |= {"trace": bound.trace.names, "initial": initial_as_dict(bound.trace)}
         if bound.trace.loop_start is not None:
-            found["loop_start"] = bound.trace.loop_start
-    return found
+            data["loop_start"] = bound.trace.loop_start
+    return data
 
 
 def chances_as_dict(chances: Chances) -> dict[str, Any]:
-    """What is likely: the least and the most of each number, as fractions; a pair where one is known to lie between."""
-    found: dict[str, Any] = {
+    """Convert probabilities and expected costs. Exact values become fractions, and others become intervals."""
+    data: dict[str, Any] = {
         "event": chances.event,
         "probability": [_value(chances.least), _value(chances.most)],
         "averages": {
-            one.what: {"least": _value(one.least), "most": _value(one.most), "at_random": _value(one.at_random)}
-            for one in chances.averages
+            avg.what: {"least": _value(avg.least), "most": _value(avg.most), "at_random": _value(avg.at_random)}
+            for avg in chances.averages
         },
     }
     if chances.distribution is not None:
-        of = chances.distribution
-        found["within"] = {"what": of.what, "worst": list(map(float, of.worst)), "best": list(map(float, of.best))}
-        found["within"] |= {
-            "marks": [{"at": in_full(k), "worst": float(worst), "best": float(best)} for k, worst, best in of.marks],
-            "quantile": None if of.quantile is None else in_full(of.quantile),
+        dist = chances.distribution
+        data["within"] = {"what": dist.what, "worst": list(map(float, dist.worst)), "best": list(map(float, dist.best))}
+        data["within"] |= {
+            "marks": [{"at": in_full(k), "worst": float(worst), "best": float(best)} for k, worst, best in dist.marks],
+            "quantile": None if dist.quantile is None else in_full(dist.quantile),
         }
     if chances.trap is not None:
-        found |= {"trap": chances.trap.names, "initial": initial_as_dict(chances.trap)}
-    return found
+        data |= {"trap": chances.trap.names, "initial": initial_as_dict(chances.trap)}
+    return data
 
 
 def _value(value: Value | None) -> str | list[float] | None:
@@ -136,11 +133,9 @@ def _value(value: Value | None) -> str | list[float] | None:
 
 
 def initial_as_dict(trace: Trace) -> dict[str, str]:
-    """The initial state of a trace, as text by variable."""
     variables = trace.model.variables.items()
-    return {name: of.show(value) for (name, of), value in zip(variables, trace.initial, strict=True)}
+    return {name: var_type.show(value) for (name, var_type), value in zip(variables, trace.initial, strict=True)}
 
 
 def position_as_dict(position: Position) -> dict[str, Any]:
-    """A place in a file."""
     return {"file": position.short_file, "line": position.line, "column": position.column}

@@ -1,4 +1,4 @@
-"""``conclave chance MODEL [name=value ...]``: how likely a leader is agreed on, and how soon."""
+"""``conclave chance MODEL [name=value ...]``: the probability and expected cost of agreeing on a leader."""
 
 from __future__ import annotations
 
@@ -15,7 +15,6 @@ NAME = "chance"
 
 
 def add_to(commands: Any) -> None:
-    """Declare the subcommand."""
     command = commands.add_parser(
         NAME,
         help="how likely a leader is agreed on, and how soon",
@@ -39,8 +38,7 @@ def add_to(commands: Any) -> None:
     command.set_defaults(action=run)
 
 
-def run(chosen: argparse.Namespace) -> int:
-    """Do it; the exit status."""
+def run(args: argparse.Namespace) -> int:
     from conclave.checking.ask import ask
     from conclave.checking.find_model import find_model
     from conclave.command.progress import load_kernels, watching
@@ -51,20 +49,20 @@ def run(chosen: argparse.Namespace) -> int:
     from conclave.runs.memory_limit import default_memory, parse_memory
     from conclave.runs.request import Request
 
-    deadline = Deadline(chosen.seconds)
-    check_targets(chosen)
-    memory = parse_memory(chosen.memory) if chosen.memory else default_memory()
-    load_kernels(quiet=chosen.json)
-    model = find_model(chosen.model)
-    bound = bind(model, parse_parameters(model, chosen.parameters))
-    options = {"chances": True, "until": chosen.until, "umb": chosen.umb}
-    with watching(quiet=chosen.json) as live:
+    deadline = Deadline(args.seconds)
+    check_targets(args)
+    memory = parse_memory(args.memory) if args.memory else default_memory()
+    load_kernels(quiet=args.json)
+    model = find_model(args.model)
+    bound = bind(model, parse_parameters(model, args.parameters))
+    options = {"chances": True, "until": args.until, "umb": args.umb}
+    with watching(quiet=args.json) as live:
         request = Request(
-            bound, chosen.model, (NO_MODEL_ERROR.name,), memory, deadline, options=options, watcher=live.watch
+            bound, args.model, (NO_MODEL_ERROR.name,), memory, deadline, options=options, watcher=live.watch
         )
         result = ask(request)
-    write_run(chosen, result)
-    if chosen.json:
+    write_run(args, result)
+    if args.json:
         from conclave.command.as_json import run_as_dict
 
         print(json.dumps(run_as_dict(result), indent=2))

@@ -1,4 +1,4 @@
-"""``conclave check [SUITE ...]``: check suites and compare with what is expected."""
+"""``conclave check [SUITE ...]``: check suites and compare the results with the expected ones."""
 
 from __future__ import annotations
 
@@ -28,7 +28,6 @@ NAME = "check"
 
 
 def add_to(commands: Any) -> None:
-    """Declare the subcommand."""
     command = commands.add_parser(
         NAME,
         help="check suites: compare results with the expected ones",
@@ -64,8 +63,7 @@ def add_to(commands: Any) -> None:
     command.set_defaults(action=run)
 
 
-def run(chosen: argparse.Namespace) -> int:
-    """Do it; the exit status."""
+def run(args: argparse.Namespace) -> int:
     from conclave.checking.suites.check_suites import Plan, check_all, demand_properties
     from conclave.checking.suites.comparison_files import compared, comparison_files, read_comparisons
     from conclave.checking.suites.result_cache import check_changed
@@ -75,124 +73,122 @@ def run(chosen: argparse.Namespace) -> int:
     from conclave.runs.memory_limit import default_memory, parse_memory
 
     started = time.perf_counter()
-    check_targets(chosen)
-    if chosen.record and chosen.property:
+    check_targets(args)
+    if args.record and args.property:
         raise UsageError("--record writes what is found of all properties: leave --property out")
-    if chosen.processes is not None and chosen.processes < 1:
-        raise UsageError(f"--processes takes a number of at least 1, not {chosen.processes}")
-    configurations, left_out = _configurations(chosen)
-    demand_properties(configurations, chosen.property)
-    if chosen.cluster and chosen.processes:
+    if args.processes is not None and args.processes < 1:
+        raise UsageError(f"--processes takes a number of at least 1, not {args.processes}")
+    configurations, left_out = _configurations(args)
+    demand_properties(configurations, args.property)
+    if args.cluster and args.processes:
         raise UsageError("a cluster checks as many configurations at once as it has processors: leave --processes out")
-    processes = min(chosen.processes or usable_cores(), len(configurations))
-    plan = Plan(
-        parse_memory(chosen.memory) if chosen.memory else 0 if chosen.cluster else default_memory(),
-        tuple(chosen.property),
-        engines=_engines(chosen.engines),
-        seconds=parse_duration(chosen.budget, "--budget") * processes / len(configurations),
-        cluster=chosen.cluster,
+    processes = min(args.processes or usable_cores(), len(configurations))
+    options = Plan(
+        parse_memory(args.memory) if args.memory else 0 if args.cluster else default_memory(),
+        tuple(args.property),
+        engines=_engines(args.engines),
+        seconds=parse_duration(args.budget, "--budget") * processes / len(configurations),
+        cluster=args.cluster,
     )
-    table = None if chosen.json else Table(configurations, chosen.record)
-    if table is not None and not chosen.suites:
+    table = None if args.json else Table(configurations, args.record)
+    if table is not None and not args.suites:
         print(_about_shipped(len(configurations)))
     counter = Counter(len(configurations))
-    load_kernels(quiet=chosen.json)  # once, for all processes
-    found: list[Checked] = []
-    last = Last(chosen.last)
-    checks = (check_all if chosen.all else check_changed)(configurations, plan, processes)
+    load_kernels(quiet=args.json)  # once, for all processes
+    results: list[Checked] = []
+    previous = Last(args.last)
+    checks = (check_all if args.all else check_changed)(configurations, options, processes)
     with counter:
-        for checked in _after_changes(checks, last):
-            found.append(checked)
+        for checked in _after_changes(checks, previous):
+            results.append(checked)
             counter.clear()
-            if table is not None and not (last.is_known and checked.is_as_before and checked.as_expected):
+            if table is not None and not (previous.is_known and checked.is_as_before and checked.as_expected):
                 table.row(checked)
                 show_opinions(checked)
-            counter.show(len(found))
-    sides = compared([one for file in comparison_files() for one in read_comparisons(file)], found)
+            counter.show(len(results))
+    comparisons = compared([entry for file in comparison_files() for entry in read_comparisons(file)], results)
     try:
-        write_suites(chosen, found)
-    finally:  # what cannot be written keeps nothing back
+        write_suites(args, results)
+    finally:  # print the results even if a report cannot be written
         if table is not None:
-            show_comparisons(sides)
-            show_engines(found)
-            table.end(found, left_out, time.perf_counter() - started)
+            show_comparisons(comparisons)
+            show_engines(results)
+            table.end(results, left_out, time.perf_counter() - started)
         else:
-            json.dump([*map(_as_dict, found), *map(comparison_as_dict, sides)], sys.stdout, indent=2)
+            json.dump([*map(_as_dict, results), *map(comparison_as_dict, comparisons)], sys.stdout, indent=2)
             print()
-    if chosen.record:
-        as_expected = _record(found, quiet=chosen.json)
+    if args.record:
+        as_expected = _record(results, quiet=args.json)
     else:
-        as_expected = all(one.as_expected for one in found) and all(one.as_expected for one in sides)
-    if any(one.mistake for one in found):
+        as_expected = all(r.as_expected for r in results) and all(r.as_expected for r in comparisons)
+    if any(r.mistake for r in results):
         return MISTAKE
     return EXPECTED if as_expected else DIFFERENT
 
 
-def _after_changes(checks: Iterator[Checked], last: Last) -> Iterator[Checked]:
-    """The same as they come; where there was a last time, after what has changed since."""
-    found = []
+def _after_changes(checks: Iterator[Checked], previous: Last) -> Iterator[Checked]:
+    """Pass results through. In watch mode, hold them back until the changes since the last check are printed."""
+    results = []
     for checked in checks:
-        found.append(checked)
-        if not last.is_known:
+        results.append(checked)
+        if not previous.is_known:
             yield checked
-    last.tell_changes(
+    previous.tell_changes(
         {
-            f"{one.configuration.suite.stem}: {one.configuration.name}": findings_of(one.run)
-            for one in found
-            if one.run is not None
+            f"{r.configuration.suite.stem}: {r.configuration.name}": findings_of(r.run)
+            for r in results
+            if r.run is not None
         }
     )
-    if last.is_known:
-        yield from found
+    if previous.is_known:
+        yield from results
 
 
-def _configurations(chosen: argparse.Namespace) -> tuple[list[Configuration], int]:
-    """Those to check, and how many large ones are left out; raises ``UsageError`` for none."""
+def _configurations(args: argparse.Namespace) -> tuple[list[Configuration], int]:
+    """Return the configurations to check and the number of large ones skipped. Raise ``UsageError`` if none is left."""
     from conclave.base.errors import UsageError
     from conclave.checking.suites.suite import read_suite, suite_files
 
-    files = list(dict.fromkeys(file for name in chosen.suites for file in _suites(name))) or suite_files()
+    files = list(dict.fromkeys(file for name in args.suites for file in _suites(name))) or suite_files()
     configurations: list[Configuration] = []
     left_out = 0
     for file in files:
-        for one in read_suite(file).configurations:
-            if chosen.only and chosen.only.lower() not in f"{one.model} {one.name}".lower():
+        for config in read_suite(file).configurations:
+            if args.only and args.only.lower() not in f"{config.model} {config.name}".lower():
                 continue
-            if one.large and not chosen.large:
+            if config.large and not args.large:
                 left_out += 1
                 continue
-            configurations.append(one)
+            configurations.append(config)
     if not configurations:
-        why = f": the name of none contains {chosen.only!r}" if chosen.only and not left_out else ""
-        raise UsageError(f"nothing to check: no configuration is chosen{' (see --large)' if left_out else why}")
+        hint = f": the name of none contains {args.only!r}" if args.only and not left_out else ""
+        raise UsageError(f"nothing to check: no configuration is chosen{' (see --large)' if left_out else hint}")
     return configurations, left_out
 
 
 def _suites(name: str) -> list[Path]:
-    """The files that a name stands for; raises ``UsageError`` for none."""
     from conclave.base.errors import UsageError
     from conclave.checking.suites.suite import find_suite, suites_in
 
     if not Path(name).is_dir():
         return [find_suite(name)]
-    found = suites_in(Path(name))
-    if not found:
+    files = suites_in(Path(name))
+    if not files:
         raise UsageError(f"there is no suite in {name}: conclave new NAME writes an election with one")
-    return found
+    return files
 
 
 def _about_shipped(count: int) -> str:
-    """What the command does if nobody names a suite."""
     from conclave.checking.suites.suite import suites_in
 
-    own = suites_in(Path())
-    of_folder = f"\nTo check the suites of this folder ({own[0].name}, ...): conclave check ." if own else ""
-    several = "s, which takes about a minute the first time" if count > 100 else "s" if count > 1 else ""
-    return f"Checking {count} shipped configuration{several}.{of_folder}"
+    local = suites_in(Path())
+    hint = f"\nTo check the suites of this folder ({local[0].name}, ...): conclave check ." if local else ""
+    suffix = "s, which takes about a minute the first time" if count > 100 else "s" if count > 1 else ""
+    return f"Checking {count} shipped configuration{suffix}.{hint}"
 
 
 def _engines(text: str) -> tuple[str, ...]:
-    """The engines besides the explorer, in their own order; raises ``UsageError`` for one that there is not."""
+    """Parse ``--engines`` into the cross-checking engines, in registry order. May raise ``UsageError``."""
     from conclave.base.errors import UsageError
 
     names = {name.strip() for name in text.split(",")}
@@ -203,7 +199,6 @@ def _engines(text: str) -> tuple[str, ...]:
 
 
 def _others() -> list[str]:
-    """The engines that may be asked besides the explorer."""
     return [name for name, engine in engines().items() if engine.is_second_opinion]
 
 
@@ -220,26 +215,26 @@ def _as_dict(checked: Any) -> dict[str, Any]:
         "differences": [str(difference) for difference in checked.differences],
         "expect": {name: outcome.value for name, outcome in checked.configuration.expect.items()},
         **({"mistake": checked.mistake} if checked.mistake else {}),
-        **({"opinions": [opinion_as_dict(one) for one in checked.opinions]} if checked.opinions else {}),
+        **({"opinions": [opinion_as_dict(v) for v in checked.opinions]} if checked.opinions else {}),
         **(run_as_dict(retold(checked.run)) if checked.run is not None else {}),
     }
 
 
-def _record(found: Sequence[Any], quiet: bool) -> bool:
-    """Write what was found into the suites, after showing it; whether all of it could be."""
+def _record(results: Sequence[Any], quiet: bool) -> bool:
+    """Print the changes and record them in the suites. Return whether everything could be recorded."""
     from conclave.base.errors import UsageError
     from conclave.checking.suites.record import changes, is_recorded, record, unexplained, unfinished
 
-    left = unfinished(found)
+    skipped = unfinished(results)
     if not quiet:
-        _list("recording:", changes(found) or ["nothing" if left else "nothing: all is as recorded"])
-        _list("violations without a reason; the suite fails until you add because = { ... }:", unexplained(found))
-        _list("not recorded, because they were not checked completely:", left)
+        _list("recording:", changes(results) or ["nothing" if skipped else "nothing: all is as recorded"])
+        _list("violations without a reason; the suite fails until you add because = { ... }:", unexplained(results))
+        _list("not recorded, because they were not checked completely:", skipped)
     try:
-        record(found)
+        record(results)
     except OSError as problem:
         raise UsageError(f"what was found cannot be recorded: {problem}") from None
-    return all(map(is_recorded, found))
+    return all(map(is_recorded, results))
 
 
 def _list(title: str, lines: Sequence[str]) -> None:
@@ -251,7 +246,7 @@ _UNITS = {"": 1, "s": 1, "m": 60, "h": 3600}
 
 
 def parse_duration(text: str, option: str) -> float:
-    """Seconds; a bare number means seconds. Raises ``UsageError``, which names the option."""
+    """Parse a duration such as ``90s``, ``10m`` or ``1h`` into seconds. A bare number means seconds."""
     match = re.fullmatch(r"(\d+(?:\.\d+)?)\s*([smh]?)", text.strip().lower())
     if not match or float(match[1]) <= 0:
         raise UsageError(f"{option} takes a time such as 90s, 10m or 1h, not {text}")

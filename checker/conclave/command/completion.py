@@ -1,6 +1,6 @@
-"""``conclave completion SHELL``: what a shell has to run so that the tab key completes commands of Conclave.
+"""``conclave completion SHELL``: print the shell code that enables tab completion.
 
-The shell then starts ``conclave`` with ``_ARGCOMPLETE`` set, which is answered by ``complete``.
+To complete a word, the shell runs ``conclave`` with ``_ARGCOMPLETE`` set, which leads to ``complete``.
 """
 
 from __future__ import annotations
@@ -17,7 +17,6 @@ NAME = "completion"
 
 
 def add_to(commands: Any) -> None:
-    """Declare the subcommand."""
     command = commands.add_parser(
         NAME,
         help="make the tab key complete commands, in bash, zsh or fish",
@@ -29,24 +28,23 @@ def add_to(commands: Any) -> None:
     command.set_defaults(action=run)
 
 
-def run(chosen: argparse.Namespace) -> int:
-    """Do it; the exit status."""
+def run(args: argparse.Namespace) -> int:
     import argcomplete
 
-    print(argcomplete.shellcode(["conclave"], shell=chosen.shell))
+    print(argcomplete.shellcode(["conclave"], shell=args.shell))
     return EXPECTED
 
 
-def complete(top: argparse.ArgumentParser, commands: Mapping[str, argparse.ArgumentParser]) -> None:
-    """Answer the shell, and end this process."""
+def complete(parser: argparse.ArgumentParser, commands: Mapping[str, argparse.ArgumentParser]) -> None:
+    """Print the completions for the shell and exit."""
     import argcomplete
 
-    names = {"model": _models, "old": _models, "new": _models, "suites": _suites, "parameters": _parameters}
+    completers = {"model": _models, "old": _models, "new": _models, "suites": _suites, "parameters": _parameters}
     for command in commands.values():
         for action in command._actions:
-            if action.dest in names:
-                action.completer = names[action.dest]  # type: ignore[attr-defined]
-    argcomplete.autocomplete(top)
+            if action.dest in completers:
+                action.completer = completers[action.dest]  # type: ignore[attr-defined]
+    argcomplete.autocomplete(parser)
 
 
 def _models(prefix: str, **_: Any) -> Iterable[str]:

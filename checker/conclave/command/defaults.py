@@ -1,12 +1,12 @@
-"""What a project says once for all commands, in its ``pyproject.toml``::
+"""Project-wide defaults for all commands, from ``pyproject.toml``::
 
     [tool.conclave]
     seconds = 60                    # as --seconds
     memory = "4G"                   # as --memory
     threads = 2                     # as --threads
-    suites = ["specs/mine.toml"]    # what conclave check checks; paths are relative to this file
+    suites = ["specs/mine.toml"]    # for conclave check; paths are relative to this file
 
-The file is looked for in the working directory and those around it. What is said on the command line counts.
+The file is looked up in the working directory and its parents. The command line takes precedence.
 """
 
 from __future__ import annotations
@@ -26,12 +26,12 @@ _KEYS: dict[str, tuple[tuple[type, ...], str]] = {
 }
 
 
-def with_defaults(chosen: argparse.Namespace) -> argparse.Namespace:
-    """What was chosen, and for all else what the project says; raises ``UsageError`` where that makes no sense."""
+def with_defaults(args: argparse.Namespace) -> argparse.Namespace:
+    """Fill unset arguments from ``pyproject.toml``. Raise ``UsageError`` if its table is invalid."""
     for key, value in _defaults(Path.cwd()).items():
-        if getattr(chosen, key, value) in (None, []):
-            setattr(chosen, key, value)
-    return chosen
+        if getattr(args, key, value) in (None, []):
+            setattr(args, key, value)
+    return args
 
 
 def _defaults(folder: Path) -> dict[str, Any]:
@@ -51,14 +51,14 @@ def _checked(table: Any, path: Path) -> dict[str, Any]:
     for key, value in table.items():
         if key not in _KEYS:
             raise UsageError(f"{path}: [tool.conclave] knows no {key}; it knows {', '.join(_KEYS)}")
-        types, words = _KEYS[key]
+        types, expected = _KEYS[key]
         parts = value if isinstance(value, list) else [""]
         if not isinstance(value, types) or isinstance(value, bool) or not all(isinstance(part, str) for part in parts):
-            raise UsageError(f"{path}: [tool.conclave] {key} = {value!r}; it is {words}")
+            raise UsageError(f"{path}: [tool.conclave] {key} = {value!r}; it is {expected}")
     suites = [_from_here(path.parent, name) for name in table.get("suites", [])]
     return {**table, "suites": suites}
 
 
 def _from_here(folder: Path, suite: str) -> str:
-    """A suite as it is named from the working directory."""
+    """Make the path of a suite relative to the working directory. Shipped names are unchanged."""
     return os.path.relpath(folder / suite) if suite.endswith(".toml") else suite

@@ -1,4 +1,4 @@
-"""``conclave diff OLD NEW [name=value ...]``: what a change of a model does."""
+"""``conclave diff OLD NEW [name=value ...]``: compare the verdicts, behavior and costs of two versions of a model."""
 
 from __future__ import annotations
 
@@ -21,7 +21,6 @@ NAME = "diff"
 
 
 def add_to(commands: Any) -> None:
-    """Declare the subcommand."""
     command = commands.add_parser(
         NAME,
         help="compare two versions of a model: verdicts, possible steps, costs",
@@ -48,78 +47,75 @@ def add_to(commands: Any) -> None:
     command.set_defaults(action=run)
 
 
-def run(chosen: argparse.Namespace) -> int:
-    """Do it; the exit status."""
+def run(args: argparse.Namespace) -> int:
     from conclave.checking.comparing.changed_models import Fate, NotCompared
     from conclave.command.progress import load_kernels
     from conclave.command.write_reports import write_file
     from conclave.reports.change_text import change_markdown, change_text, not_compared_text
 
-    if bool(chosen.since) == bool(chosen.new):
+    if bool(args.since) == bool(args.new):
         raise UsageError("give two versions to compare, or --since COMMIT for all that have changed")
     load_kernels(quiet=False)
     changes: list[VersionChange] = []
-    others: list[NotCompared] = []
-    with ExitStack() as held:
-        for one in _since(chosen, held) if chosen.since else _named(chosen, held):
-            if isinstance(one, NotCompared):
-                others.append(one)
-                print(not_compared_text(one), flush=True)
+    skipped: list[NotCompared] = []
+    with ExitStack() as stack:
+        for item in _since(args, stack) if args.since else _named(args, stack):
+            if isinstance(item, NotCompared):
+                skipped.append(item)
+                print(not_compared_text(item), flush=True)
             else:
-                changes.append(one)
-                print(change_text(one), flush=True)
-        if not changes and not others:
+                changes.append(item)
+                print(change_text(item), flush=True)
+        if not changes and not skipped:
             print("no model and no suite has changed in this folder and below")
-        if chosen.summary:
-            write_file(chosen.summary, change_markdown(changes, others))
-    same = sum(one.is_none for one in changes)
-    unknown = sum(one.is_unknown for one in changes)
+        if args.summary:
+            write_file(args.summary, change_markdown(changes, skipped))
+    same = sum(c.is_none for c in changes)
+    unknown = sum(c.is_unknown for c in changes)
     if len(changes) > 1:
-        more = f", {unknown} unknown" if unknown else ""
-        print(f"\n{len(changes)} configurations: {same} the same, {len(changes) - same - unknown} changed{more}")
-    fates = {one.fate for one in others}
-    if Fate.MISTAKE in fates:
+        suffix = f", {unknown} unknown" if unknown else ""
+        print(f"\n{len(changes)} configurations: {same} the same, {len(changes) - same - unknown} changed{suffix}")
+    reasons = {item.fate for item in skipped}
+    if Fate.MISTAKE in reasons:
         return MISTAKE
-    return EXPECTED if same == len(changes) and fates <= {Fate.NEW, Fate.LEFT_OUT} else DIFFERENT
+    return EXPECTED if same == len(changes) and reasons <= {Fate.NEW, Fate.LEFT_OUT} else DIFFERENT
 
 
-def _named(chosen: argparse.Namespace, held: ExitStack) -> Iterator[VersionChange]:
-    """The two versions that are named."""
+def _named(args: argparse.Namespace, stack: ExitStack) -> Iterator[VersionChange]:
     from conclave.checking.comparing.changed_models import suites_of_repository
     from conclave.checking.comparing.repository import root_of_repository
     from conclave.checking.comparing.versions import version
 
-    old, new = (held.enter_context(version(name)) for name in (chosen.old, chosen.new))
+    old, new = (stack.enter_context(version(name)) for name in (args.old, args.new))
     suites: list[Suite] = []
     with suppress(UsageError):  # outside of a repository
-        suites = [] if chosen.parameters else suites_of_repository(root_of_repository())
-    return _between(chosen, old, new, suites)
+        suites = [] if args.parameters else suites_of_repository(root_of_repository())
+    return _between(args, old, new, suites)
 
 
-def _since(chosen: argparse.Namespace, held: ExitStack) -> Iterator[VersionChange | NotCompared]:
-    """All models that may have changed; a mistake in one does not keep the others from being compared."""
+def _since(args: argparse.Namespace, stack: ExitStack) -> Iterator[VersionChange | NotCompared]:
+    """Compare all models that may have changed. An error in one model does not stop the others."""
     from conclave.checking.comparing.changed_models import ChangedModels, Fate, NotCompared
 
-    models = ChangedModels(chosen.since, held)
-    for found in models:
-        if isinstance(found, NotCompared):
-            yield found
+    models = ChangedModels(args.since, stack)
+    for item in models:
+        if isinstance(item, NotCompared):
+            yield item
             continue
-        old, new = found
+        old, new = item
         try:
-            yield from _between(chosen, old, new, models.suites)
+            yield from _between(args, old, new, models.suites)
         except ConclaveError as mistake:
             parameters = _configurations([new, old], models.suites)[0][1]
-            was_sound, is_sound = (_is_sound(one, parameters) for one in found)
-            if was_sound or models.has_suite(Path(new.name.rpartition(":")[0])):
-                fate = Fate.UNKNOWN if is_sound and not was_sound else Fate.MISTAKE
+            was_valid, is_valid = (_is_sound(v, parameters) for v in item)
+            if was_valid or models.has_suite(Path(new.name.rpartition(":")[0])):
+                reason = Fate.UNKNOWN if is_valid and not was_valid else Fate.MISTAKE
             else:
-                fate = Fate.UNKNOWN if is_sound else Fate.LEFT_OUT
-            yield NotCompared(fate, new.name, str(mistake))
+                reason = Fate.UNKNOWN if is_valid else Fate.LEFT_OUT
+            yield NotCompared(reason, new.name, str(mistake))
 
 
 def _is_sound(version: Version, parameters: dict[str, Any]) -> bool:
-    """Whether a version is accepted as a model."""
     from conclave.compiler.compile import compile_model
     from conclave.runs.request import Request
 
@@ -132,20 +128,17 @@ def _is_sound(version: Version, parameters: dict[str, Any]) -> bool:
     return True
 
 
-def _between(
-    chosen: argparse.Namespace, old: Version, new: Version, suites: Sequence[Suite]
-) -> Iterator[VersionChange]:
-    """The configurations of two versions, compared one by one."""
+def _between(args: argparse.Namespace, old: Version, new: Version, suites: Sequence[Suite]) -> Iterator[VersionChange]:
     from conclave.base.deadline import Deadline
     from conclave.checking.comparing.change import change
     from conclave.runs.request import Request
 
-    configurations = [("", chosen.parameters)] if chosen.parameters else _configurations([new, old], suites)
+    configurations = [("", args.parameters)] if args.parameters else _configurations([new, old], suites)
     pair, is_compared = f"{old.name} → {new.name}", False
     for title, parameters in configurations:
-        deadline = Deadline(chosen.seconds)
+        deadline = Deadline(args.seconds)
         try:
-            before, after = (Request(one.bound(parameters), one.name, deadline=deadline) for one in (old, new))
+            before, after = (Request(v.bound(parameters), v.name, deadline=deadline) for v in (old, new))
         except UsageError as mistake:
             if len(configurations) == 1:
                 raise
@@ -154,7 +147,7 @@ def _between(
         is_compared = True
         shown = after.title.removeprefix(new.name).strip()
         heading = ": ".join(filter(None, (pair, title or shown)))
-        yield change(heading, before, after, chosen.seen.split(","), old.entered, new.entered)
+        yield change(heading, before, after, args.seen.split(","), old.entered, new.entered)
         if deadline.is_interrupted:
             raise KeyboardInterrupt
     if not is_compared:
@@ -162,8 +155,8 @@ def _between(
 
 
 def _configurations(versions: Sequence[Version], suites: Sequence[Suite]) -> list[tuple[str, dict[str, Any]]]:
-    """The configurations of the suites of the first version that has any, or else the defaults."""
+    """Return (name, parameters) from the suites of the first version that has any, or else the defaults."""
     from conclave.checking.suites.suites_about import quickest_first, suites_about
 
-    own = next((found for one in versions if (found := suites_about(one.model, suites))), [])
-    return [(one.name, one.parameters) for one in quickest_first(own)] or [("", {})]
+    selected = next((matching for v in versions if (matching := suites_about(v.model, suites))), [])
+    return [(config.name, config.parameters) for config in quickest_first(selected)] or [("", {})]

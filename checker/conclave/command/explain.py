@@ -1,4 +1,4 @@
-"""``conclave explain MODEL LOG...``: is there a run of the model that does what the logs of a running system say?"""
+"""``conclave explain MODEL LOG...``: trace validation, which checks that a system's logs are a run of the model."""
 
 from __future__ import annotations
 
@@ -16,7 +16,6 @@ NAME = "explain"
 
 
 def add_to(commands: Any) -> None:
-    """Declare the subcommand."""
     command = commands.add_parser(
         NAME,
         help="tell whether the logs of a running system are a run of a model",
@@ -50,13 +49,12 @@ def add_to(commands: Any) -> None:
     command.set_defaults(action=run)
 
 
-def _files(word: str) -> list[str]:
-    """The file, or all files in the folder."""
-    return sorted(str(one) for one in Path(word).rglob("[!.]*") if one.is_file()) if Path(word).is_dir() else [word]
+def _files(path: str) -> list[str]:
+    """Expand a folder to the visible files below it. Return any other path unchanged."""
+    return sorted(str(file) for file in Path(path).rglob("[!.]*") if file.is_file()) if Path(path).is_dir() else [path]
 
 
-def run(chosen: argparse.Namespace) -> int:
-    """Do it; the exit status."""
+def run(args: argparse.Namespace) -> int:
     from conclave.checking.find_model import find_model
     from conclave.command.follow import follow
     from conclave.command.show_explanation import explanation_as_dict, run_of, show_explanation
@@ -66,29 +64,29 @@ def run(chosen: argparse.Namespace) -> int:
     from conclave.systems.logs.explain import Explanation, explain, parameters_for
     from conclave.systems.logs.files import Files
 
-    check_targets(chosen)
-    named = [word for word in chosen.logs if "=" not in word or Path(word).exists()]
-    files = [file for word in named for file in _files(word)]
+    check_targets(args)
+    paths = [arg for arg in args.logs if "=" not in arg or Path(arg).exists()]
+    files = [file for path in paths for file in _files(path)]
     if not files:
         raise UsageError("name a log for each node, such as a.log b.log c.log")
-    model = find_model(chosen.model)
-    given = parse_parameters(model, [word for word in chosen.logs if word not in named])
+    model = find_model(args.model)
+    given = parse_parameters(model, [arg for arg in args.logs if arg not in paths])
 
-    def explained(logs: Logs) -> Explanation:
-        return explain(roomy(bind(model, parameters_for(model, logs, given))), logs, chosen.missing)
+    def explain_logs(logs: Logs) -> Explanation:
+        return explain(roomy(bind(model, parameters_for(model, logs, given))), logs, args.missing)
 
     logs = Files(
         files,
-        chosen.group,
-        [one.__module__.rpartition(".")[2] for one in model.__mro__ if one.__module__.startswith("conclave.models.")],
+        args.group,
+        [c.__module__.rpartition(".")[2] for c in model.__mro__ if c.__module__.startswith("conclave.models.")],
         given.get("n"),
     )
-    found = follow(logs, explained) if chosen.follow else explained(logs.read())
-    result = run_of(found, chosen.model)
-    write_run(chosen, result)
-    if chosen.json:
-        json.dump(explanation_as_dict(found, result), sys.stdout, indent=2)
+    explanation = follow(logs, explain_logs) if args.follow else explain_logs(logs.read())
+    result = run_of(explanation, args.model)
+    write_run(args, result)
+    if args.json:
+        json.dump(explanation_as_dict(explanation, result), sys.stdout, indent=2)
         print()
     else:
-        show_explanation(found, result, chosen.diagram)
-    return MISTAKE if found.doubts else EXPECTED if found.is_explained else DIFFERENT
+        show_explanation(explanation, result, args.diagram)
+    return MISTAKE if explanation.doubts else EXPECTED if explanation.is_explained else DIFFERENT

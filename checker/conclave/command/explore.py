@@ -15,7 +15,6 @@ NAME = "explore"
 
 
 def add_to(commands: Any) -> None:
-    """Declare the subcommand."""
     command = commands.add_parser(
         NAME,
         help="explore a model step by step in the browser",
@@ -31,8 +30,7 @@ def add_to(commands: Any) -> None:
     command.set_defaults(action=run)
 
 
-def run(chosen: argparse.Namespace) -> int:
-    """Do it until interrupted; the exit status."""
+def run(args: argparse.Namespace) -> int:
     from conclave.base.errors import UsageError
     from conclave.checking.ask import ask
     from conclave.checking.find_model import find_model
@@ -47,35 +45,34 @@ def run(chosen: argparse.Namespace) -> int:
     from conclave.runs.claims import not_claimed
     from conclave.runs.request import Request
 
-    model = find_model(chosen.model)
-    values = parse_parameters(model, chosen.parameters)
+    model = find_model(args.model)
+    values = parse_parameters(model, args.parameters)
     bound = bind(model, values)
 
     def check() -> Run:
-        return retold(ask(Request(bind(model, values), chosen.model)))
+        return retold(ask(Request(bind(model, values), args.model)))
 
     unclaimed = not_claimed(model)
-    properties = [one for one in state_properties(bound) if one.name not in unclaimed]
-    title, summary = title_of(chosen.model, bound), " ".join((model.__doc__ or "").split("\n\n")[0].split())
-    if chosen.output is not None:
+    properties = [prop for prop in state_properties(bound) if prop.name not in unclaimed]
+    title, summary = title_of(args.model, bound), " ".join((model.__doc__ or "").split("\n\n")[0].split())
+    if args.output is not None:
         from conclave.command.api import explore
 
-        return _write(chosen.output, explore(chosen.model, **values))
+        return _write(args.output, explore(args.model, **values))
     try:
         serve(
             Session(roomy(fitted(bound) if has_tables(bound) else bound), properties, check),
             title,
             summary,
-            chosen.port,
+            args.port,
             lambda address: print(f"{title}: open {address}\n(for this machine only; Ctrl-C ends it)", flush=True),
         )
     except (OSError, OverflowError) as problem:
-        raise UsageError(f"port {chosen.port} cannot be used: {problem}; leave --port out for a free one") from None
+        raise UsageError(f"port {args.port} cannot be used: {problem}; leave --port out for a free one") from None
     return EXPECTED
 
 
 def _write(name: str, page: StandalonePage) -> int:
-    """Write the page, and say how large it is where that matters for sending it."""
     page.save(name)
     size = len(page.html.encode()) / 1e6
     large = f" ({size:.1f} MB: fewer nodes make a smaller file)" if size > 1 else ""

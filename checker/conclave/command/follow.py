@@ -1,4 +1,4 @@
-"""``--follow``: logs are read on as they are written, until a line contradicts the model."""
+"""``conclave explain --follow``: reads logs as they grow, until a line contradicts the model."""
 
 from __future__ import annotations
 
@@ -15,68 +15,68 @@ if TYPE_CHECKING:
     from conclave.systems.logs.explain import Explanation
 
 PAUSE = 0.3
-"""Seconds between two looks at the files; more if it takes longer to explain what they say."""
+"""Minimum interval between two reads of the files."""
 
 PATIENCE = 30.0
-"""Seconds for which a line is not held against anybody that may follow from one in a log that comes later."""
+"""How long a contradiction is tolerated if a lagging log may still resolve it."""
 
 SHARE = 4
-"""So many times as long as it explains, the command pauses."""
+"""The pause between reads is at least this multiple of the time spent on validation."""
 
 
-def follow(files: Files, explained: Callable[[Logs], Explanation]) -> Explanation:
-    """The first explanation that meets a contradiction. A node that waits for a message may wait for another log.
+def follow(files: Files, explain: Callable[[Logs], Explanation]) -> Explanation:
+    """Poll the logs and return the first explanation with a contradiction.
 
-    The lines of a step may come one after the other. So a line counts as wrong if it still is at the next look.
+    A node that waits for a message is no contradiction, since the sender's log may lag. The lines of one step may also
+    arrive separately, so a contradiction counts only if it persists until the next poll.
     """
-    pause, known, wrong = PAUSE, -1, ""
-    told: set[str] = set()
+    pause, line_count, suspect = PAUSE, -1, ""
+    printed: set[str] = set()
     waits_since = 0.0
     while True:
         started = time.monotonic()
         try:
             logs = files.read(to_end=False)
         except NothingKnown as problem:
-            if known < 0:
+            if line_count < 0:
                 print(f"waiting: {problem}", file=sys.stderr, flush=True)
-            known = 0
+            line_count = 0
             time.sleep(PAUSE)
             continue
-        if logs.about != known or wrong or waits_since:
-            known = logs.about
-            found = explained(logs)
-            against = next((one.event.lines[0] for one in found.stuck if not one.obstacle.waits), None)
-            against = found.breaches[0].lines[-1] if found.breaches else against
-            place = f"{against.file}:{against.number}" if against else ""
-            late = "" if found.breaches else hidden_after_end(logs, found.stuck)
-            waits_since = (waits_since or started) if late else 0.0
-            if late and started - waits_since < PATIENCE:
+        if logs.about != line_count or suspect or waits_since:
+            line_count = logs.about
+            result = explain(logs)
+            culprit = next((s.event.lines[0] for s in result.stuck if not s.obstacle.waits), None)
+            culprit = result.breaches[0].lines[-1] if result.breaches else culprit
+            place = f"{culprit.file}:{culprit.number}" if culprit else ""
+            lagging = "" if result.breaches else hidden_after_end(logs, result.stuck)
+            waits_since = (waits_since or started) if lagging else 0.0
+            if lagging and started - waits_since < PATIENCE:
                 place = ""
-                _wait(late, told)
-            if found.logs.hint or (place and place == wrong):
-                return found
-            wrong = place
-            _tell(found, told)
-            if logs.complete and found.is_explained:
+                _wait(lagging, printed)
+            if result.logs.hint or (place and place == suspect):
+                return result
+            suspect = place
+            _tell(result, printed)
+            if logs.complete and result.is_explained:
                 files.forget()
             pause = max(PAUSE, SHARE * (time.monotonic() - started))
         time.sleep(pause)
 
 
-def _wait(late: str, told: set[str]) -> None:
-    """Say once which log is waited for."""
-    if late not in told:
-        told.add(late)
-        print(f"waiting: {late.partition(':')[0]}", file=sys.stderr, flush=True)
+def _wait(lagging: str, printed: set[str]) -> None:
+    if lagging not in printed:
+        printed.add(lagging)
+        print(f"waiting: {lagging.partition(':')[0]}", file=sys.stderr, flush=True)
 
 
-def _tell(found: Explanation, told: set[str]) -> None:
-    """Say how far the logs are explained, and who leads since. told: the lines of the leaders that are known."""
-    print(f"{found.steps} steps are explained", file=sys.stderr, flush=True)
-    for one in found.leads:
-        place = f"{one.line.file}:{one.line.number}"
-        if place not in told:
-            told.add(place)
-            term = f" in term {one.term}" if one.term else ""
-            why = f" ({one.why})" if one.why else ""
-            print(f"{one.line.clock} {one.leader} leads{term}{why}".strip(), file=sys.stderr, flush=True)
+def _tell(explanation: Explanation, printed: set[str]) -> None:
+    """Print the number of explained steps, and each leader whose log position is not yet in ``printed``."""
+    print(f"{explanation.steps} steps are explained", file=sys.stderr, flush=True)
+    for lead in explanation.leads:
+        place = f"{lead.line.file}:{lead.line.number}"
+        if place not in printed:
+            printed.add(place)
+            term = f" in term {lead.term}" if lead.term else ""
+            cause = f" ({lead.why})" if lead.why else ""
+            print(f"{lead.line.clock} {lead.leader} leads{term}{cause}".strip(), file=sys.stderr, flush=True)

@@ -1,4 +1,4 @@
-"""``conclave graph MODEL [name=value ...] --output FILE``: the state graph as a picture or for another tool."""
+"""``conclave graph MODEL [name=value ...] --output FILE``: export the state graph as a picture or a graph file."""
 
 from __future__ import annotations
 
@@ -16,7 +16,6 @@ NAME = "graph"
 
 
 def add_to(commands: Any) -> None:
-    """Declare the subcommand."""
     command = commands.add_parser(
         NAME,
         help="draw the state graph of a small configuration, or write it for another tool",
@@ -31,8 +30,7 @@ def add_to(commands: Any) -> None:
     command.set_defaults(action=run)
 
 
-def run(chosen: argparse.Namespace) -> int:
-    """Do it; the exit status."""
+def run(args: argparse.Namespace) -> int:
     from conclave.base.errors import UsageError
     from conclave.checking.find_model import find_model
     from conclave.checking.sizing import fitted
@@ -42,21 +40,21 @@ def run(chosen: argparse.Namespace) -> int:
     from conclave.language.tables import has_tables
     from conclave.reports.graphs.small_graph import fold, reachable_graph
 
-    kind = Path(chosen.output).suffix
-    kinds = _kinds()
-    if kind not in kinds:
-        raise UsageError(f"--output {chosen.output}: the ending must be one of {', '.join(kinds)}")
-    is_picture = kinds[kind] is kinds[".svg"]
+    suffix = Path(args.output).suffix
+    writers = _kinds()
+    if suffix not in writers:
+        raise UsageError(f"--output {args.output}: the ending must be one of {', '.join(writers)}")
+    is_picture = writers[suffix] is writers[".svg"]
     if is_picture:
-        check_picture("--output", chosen.output)
-    model = find_model(chosen.model)
-    bound = bind(model, parse_parameters(model, chosen.parameters))
-    title = title_of(chosen.model, bound)
-    graph = reachable_graph(roomy(fitted(bound) if has_tables(bound) else bound), title, chosen.most)
-    if chosen.fold:
+        check_picture("--output", args.output)
+    model = find_model(args.model)
+    bound = bind(model, parse_parameters(model, args.parameters))
+    title = title_of(args.model, bound)
+    graph = reachable_graph(roomy(fitted(bound) if has_tables(bound) else bound), title, args.most)
+    if args.fold:
         graph = fold(graph)
-    (write_picture if is_picture else write_file)(chosen.output, kinds[kind](graph))
-    print(f"{title}: {len(graph.nodes)} nodes and {len(graph.edges)} edges in {chosen.output}")
+    (write_picture if is_picture else write_file)(args.output, writers[suffix](graph))
+    print(f"{title}: {len(graph.nodes)} nodes and {len(graph.edges)} edges in {args.output}")
     return EXPECTED
 
 

@@ -1,4 +1,4 @@
-"""``conclave help [TOPIC]``: the documentation in the terminal, also where only the package is installed."""
+"""``conclave help [TOPIC]``: show the documentation that is packaged with Conclave."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ NAME = "help"
 
 @dataclass(frozen=True)
 class Section:
-    """A page, or a part of one with a heading. topic: what to ask for."""
+    """A page or a section of a page. ``topic`` is the name under which it is looked up."""
 
     topic: str
     title: str
@@ -28,7 +28,6 @@ class Section:
 
 
 def add_to(commands: Any) -> None:
-    """Declare the subcommand."""
     command = commands.add_parser(
         NAME,
         help="show the documentation of a topic",
@@ -39,11 +38,10 @@ def add_to(commands: Any) -> None:
     command.set_defaults(action=run)
 
 
-def run(chosen: argparse.Namespace) -> int:
-    """Do it; the exit status."""
+def run(args: argparse.Namespace) -> int:
     from conclave.command.main import parser
 
-    topic = " ".join(chosen.topic).lower()
+    topic = " ".join(args.topic).lower()
     if not topic:
         width = max(len(page.topic) for page in pages())
         print("\n".join(f"{page.topic:<{width}}  {page.title}" for page in pages()))
@@ -58,51 +56,49 @@ def run(chosen: argparse.Namespace) -> int:
 
 
 def pages() -> list[Section]:
-    """All pages of the documentation, by name."""
-    found = []
+    result = []
     for file in sorted(files("conclave").joinpath("docs").iterdir(), key=lambda file: file.name.lower()):
         if file.name.endswith(".md"):
             text = file.read_text("utf-8")
             topic = "algorithms" if file.name == "README.md" else file.name.removesuffix(".md")
-            found.append(Section(topic, text.partition("\n")[0].lstrip("# "), text))
-    return found
+            result.append(Section(topic, text.partition("\n")[0].lstrip("# "), text))
+    return result
 
 
 def sections() -> Iterator[Section]:
-    """All parts of pages that have a heading of their own."""
     for page in pages():
-        starts = [found.start() for found in re.finditer(r"^##+ ", _without_code(page.text), re.M)]
+        starts = [heading.start() for heading in re.finditer(r"^##+ ", _without_code(page.text), re.M)]
         for start, end in pairwise([*starts, len(page.text)]):
             text = page.text[start:end].strip()
             yield Section(text.partition("\n")[0].lstrip("# ").lower(), page.topic, text)
 
 
 def about(topic: str) -> list[Section]:
-    """What the documentation says about a topic: its page, the sections that it heads, or the one that uses it most.
+    """Return the page named ``topic``, or the sections with it in their heading, or the one that mentions it most.
 
-    Raises ``UsageError`` where it says nothing.
+    Raise ``UsageError`` if it occurs nowhere.
     """
     exact = [page for page in pages() if page.topic == topic]
-    stem = re.sub("(ies|y|s)$", "", topic)  # of majorities and of majority
-    found = exact or [section for section in sections() if re.search(rf"\b{re.escape(stem)}", section.topic)]
-    if not found:
-        used = {section: len(re.findall(rf"\b{re.escape(stem)}", section.text, re.I)) for section in sections()}
-        found = [section for section, count in used.items() if count and count == max(used.values())][:1]
-    if not found:
-        known = [*(page.topic for page in pages()), *(section.topic for section in sections())]
-        close = difflib.get_close_matches(topic, known, 1)
+    stem = re.sub("(ies|y|s)$", "", topic)  # match both "majority" and "majorities"
+    matches = exact or [section for section in sections() if re.search(rf"\b{re.escape(stem)}", section.topic)]
+    if not matches:
+        hits = {section: len(re.findall(rf"\b{re.escape(stem)}", section.text, re.I)) for section in sections()}
+        matches = [section for section, count in hits.items() if count and count == max(hits.values())][:1]
+    if not matches:
+        topics = [*(page.topic for page in pages()), *(section.topic for section in sections())]
+        close = difflib.get_close_matches(topic, topics, 1)
         hint = f"; did you mean {close[0]}?" if close else ""
         raise UsageError(f"the documentation has no topic {topic}{hint} conclave help lists the pages")
-    return found
+    return matches
 
 
 def _without_code(text: str) -> str:
-    """The text with blocks of code blanked out, whose comments look like headings."""
+    """Blank out code blocks, whose comments look like headings."""
     return re.sub(r"^```.*?^```", lambda block: re.sub(r"[^\n]", " ", block[0]), text, flags=re.S | re.M)
 
 
 def _show(text: str) -> None:
-    """Print Markdown: laid out on a terminal, as it is elsewhere."""
+    """Render Markdown on a terminal, and print it verbatim elsewhere."""
     text = re.sub(r"^<!--.*?-->\n", "", text, flags=re.M)
     if not sys.stdout.isatty():
         print(text.strip())

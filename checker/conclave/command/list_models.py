@@ -1,4 +1,4 @@
-"""``conclave list``: the shipped models, what they are, and their parameters."""
+"""``conclave list``: describe the shipped models and their parameters."""
 
 from __future__ import annotations
 
@@ -15,7 +15,6 @@ NAME = "list"
 
 
 def add_to(commands: Any) -> None:
-    """Declare the subcommand."""
     command = commands.add_parser(NAME, help="list the shipped models", description="List the shipped models.")
     command.add_argument("model", nargs="?", help="show one model with its parameters and properties")
     command.add_argument(
@@ -30,26 +29,25 @@ def add_to(commands: Any) -> None:
     command.set_defaults(action=run)
 
 
-def run(chosen: argparse.Namespace) -> int:
-    """Do it; the exit status."""
+def run(args: argparse.Namespace) -> int:
     from conclave.checking.find_model import find_model, mistakes, shipped
 
-    found = {chosen.model: find_model(chosen.model)} if chosen.model else mistakes() if chosen.mistakes else shipped()
-    if chosen.every_n:
-        _show_every_n(found)
+    models = {args.model: find_model(args.model)} if args.model else mistakes() if args.mistakes else shipped()
+    if args.every_n:
+        _show_every_n(models)
         return EXPECTED
-    entries = [_entry(name, model) for name, model in found.items()]
-    if chosen.json:
+    entries = [_entry(name, model) for name, model in models.items()]
+    if args.json:
         json.dump(entries, sys.stdout, indent=2)
         print()
         return EXPECTED
-    if chosen.model:
-        _show(entries[0], found[chosen.model])
+    if args.model:
+        _show(entries[0], models[args.model])
     else:
         width = max(len(entry["name"]) for entry in entries)
         for entry in entries:
             print(f"{entry['name']:<{width}}  {entry['summary']}")
-        if chosen.mistakes:
+        if args.mistakes:
             print("\nconclave run NAME --diagram shows what comes of one; conclave list NAME says where it was made.")
         else:
             print("\nconclave list NAME shows the parameters of one; conclave run NAME n=3 checks it.")
@@ -57,7 +55,6 @@ def run(chosen: argparse.Namespace) -> int:
 
 
 def _show_every_n(models: Mapping[str, type[Any]]) -> None:
-    """Whether a proof for every number of nodes can be looked for, a line for each model."""
     from conclave.checking.engines.every_n import obstacle
 
     width = max(map(len, models))
@@ -88,7 +85,7 @@ def _entry(name: str, model: type[Any]) -> dict[str, Any]:
 
 
 def _where(mistake: type[Any]) -> dict[str, str]:
-    """The parameters with which a mistake shows, as one writes them."""
+    """Return the parameters with which a mistake shows, formatted as on the command line."""
     from conclave.language.parameter_words import parse_parameters
 
     return {
@@ -110,10 +107,10 @@ def _show(entry: dict[str, Any], model: type[Any]) -> None:
     for parameter in entry["parameters"]:
         print(f"  {parameter['name']}={parameter['default']}  {printable(parameter['doc'])} ({parameter['takes']})")
     print(f"\nrules: {', '.join(entry['rules'])}")
-    for what, names in (
+    for label, names in (
         ("claims", entry["claims"]),
         ("not claimed", entry["not claimed"]),
         ("properties of its own", entry["properties"]),
     ):
         if names:
-            print(f"{what}: {', '.join(names)}")
+            print(f"{label}: {', '.join(names)}")

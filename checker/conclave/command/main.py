@@ -1,4 +1,4 @@
-"""The command ``conclave``: one subcommand per file, errors as messages, exit status 0, 1 or 2."""
+"""The entry point of ``conclave``: dispatches to a subcommand, and turns errors into messages and exit statuses."""
 
 from __future__ import annotations
 
@@ -34,12 +34,12 @@ class _Parser(argparse.ArgumentParser):
         raise UsageError(f"{message}{self._hint(message)}\n{usage}")
 
     def _hint(self, message: str) -> str:
-        """What was meant, as far as that can be guessed."""
+        """Suggest a correction for a mistyped option, command or parameter."""
         import difflib
 
-        written = re.match(r"unrecognized arguments: (-[\w-]+)|.*invalid choice: '(.*?)'", message)
-        known = [*self._option_string_actions, *(name for one in self._actions for name in one.choices or ())]
-        close = difflib.get_close_matches(written[1] or written[2], known, 1, 0.8) if written else []
+        typo = re.match(r"unrecognized arguments: (-[\w-]+)|.*invalid choice: '(.*?)'", message)
+        valid = [*self._option_string_actions, *(name for a in self._actions for name in a.choices or ())]
+        close = difflib.get_close_matches(typo[1] or typo[2], valid, 1, 0.8) if typo else []
         if close:
             return f"; did you mean {close[0]}?"
         dashed = re.fullmatch(r"unrecognized arguments: --?(\w+)[= ](\S+)", message)
@@ -62,11 +62,10 @@ _MODULES = {
     "verify-certificate": "verify_certificate",
     "completion": "completion",
 }
-"""By subcommand, the module of ``conclave.command`` that it is in."""
 
 
 def parser(command: str = "") -> tuple[argparse.ArgumentParser, dict[str, _Parser]]:
-    """The whole command line and that of each command, or of one alone: to import all of them takes a while."""
+    """Return the top-level parser and the subcommands' parsers. If ``command`` is valid, import only that one."""
     top = _Parser(
         prog="conclave",
         description="A model checker in plain Python: every interleaving, every fault, and a shortest counterexample.",
@@ -84,9 +83,9 @@ def parser(command: str = "") -> tuple[argparse.ArgumentParser, dict[str, _Parse
 
 
 def main(arguments: Sequence[str] | None = None) -> int:
-    """Run the command with these arguments; the exit status.
+    """Run the command and return its exit status.
 
-    Without any given, it is the command of this process, which has those of the process and ends with it.
+    If ``arguments`` is None, use ``sys.argv``, take over the streams and signals, and exit the process at the end.
     """
     if arguments is not None:
         return _run(arguments, lambda: None)
@@ -101,15 +100,15 @@ def main(arguments: Sequence[str] | None = None) -> int:
     return status
 
 
-def _run(arguments: Sequence[str], all_is_said: Callable[[], None]) -> int:
+def _run(arguments: Sequence[str], on_finished: Callable[[], None]) -> int:
     try:
-        os.environ.setdefault("OPENBLAS_NUM_THREADS", "1")  # NumPy would start threads that nobody needs
-        gc.set_threshold(250_000, 20, 20)  # the many expressions of a model stay: looking for garbage finds little
-        chosen = _chosen(arguments)
-        if chosen is None:
+        os.environ.setdefault("OPENBLAS_NUM_THREADS", "1")  # NumPy would start needless threads
+        gc.set_threshold(250_000, 20, 20)  # a model's many expressions are long-lived, so collections free little
+        args = _chosen(arguments)
+        if args is None:
             return MISTAKE
-        status = _acted(chosen, arguments)
-        all_is_said()
+        status = _acted(args, arguments)
+        on_finished()
         sys.stdout.flush()
         return status
     except (UsageError, ModelMistake) as mistake:
@@ -117,14 +116,14 @@ def _run(arguments: Sequence[str], all_is_said: Callable[[], None]) -> int:
 
         print(f"conclave: {printable(str(mistake))}", file=sys.stderr)
         return MISTAKE
-    except ConclaveError as defect:
-        print(f"conclave: a bug in Conclave, not in your model: {defect}", file=sys.stderr)
+    except ConclaveError as bug:
+        print(f"conclave: a bug in Conclave, not in your model: {bug}", file=sys.stderr)
         return DEFECT
     except (KeyboardInterrupt, RuntimeError) as problem:
-        # in the body of a class, in a module that is being imported, Python makes a RuntimeError of it
+        # Python wraps a Ctrl-C during the creation of a class in a RuntimeError.
         if not isinstance(problem, KeyboardInterrupt) and not isinstance(problem.__cause__, KeyboardInterrupt):
             raise
-        all_is_said()
+        on_finished()
         print("conclave: interrupted", file=sys.stderr)
         return DIFFERENT
     except OSError as problem:
@@ -132,17 +131,16 @@ def _run(arguments: Sequence[str], all_is_said: Callable[[], None]) -> int:
         return MISTAKE
 
 
-def _acted(chosen: argparse.Namespace, arguments: Sequence[str]) -> int:
-    """Do what was chosen; the exit status."""
-    if getattr(chosen, "watch", False):
+def _acted(args: argparse.Namespace, arguments: Sequence[str]) -> int:
+    if getattr(args, "watch", False):
         from conclave.command.watch import watch
 
-        return watch(chosen, arguments)
-    if getattr(chosen, "last", None):  # a watch has started this process
+        return watch(args, arguments)
+    if getattr(args, "last", None):  # started by --watch
         end_with_parent(os.getppid())
     try:
-        return int(chosen.action(chosen))
-    except SystemExit:  # no command does so
+        return int(args.action(args))
+    except SystemExit:  # no subcommand exits by itself
         raise ModelMistake("the model ends the process", "leave out what calls exit()") from None
 
 
@@ -153,37 +151,37 @@ def _told(problem: OSError) -> str:
 
 
 def _chosen(arguments: Sequence[str]) -> argparse.Namespace | None:
-    """What the arguments say; None where they name no command, which is answered with help."""
+    """Parse the arguments. If they name no subcommand, print the help and return None."""
     command = arguments[0] if arguments else ""
     top, commands = parser(command)
-    if command in commands:  # options may stand between the model and its parameters
+    if command in commands:  # options may come between the model and its parameters
         return with_defaults(commands[command].parse_intermixed_args(_without_dashes(arguments[1:])))
-    chosen = top.parse_args(arguments)
-    if chosen.command is None:
+    args = top.parse_args(arguments)
+    if args.command is None:
         top.print_help()
         return None
-    return chosen
+    return args
 
 
 def _without_dashes(arguments: Sequence[str]) -> list[str]:
-    """The same without ``--``, which ends the options: what follows may be a file whose name begins like one."""
+    """Remove ``--``, and prefix ``./`` to later arguments that look like options."""
     if "--" not in arguments:
         return [*arguments]
     end = arguments.index("--")
-    return [*arguments[:end], *(f"./{word}" if word.startswith("-") else word for word in arguments[end + 1 :])]
+    return [*arguments[:end], *(f"./{arg}" if arg.startswith("-") else arg for arg in arguments[end + 1 :])]
 
 
 def _ignore_interrupts() -> None:
-    """Ctrl-C from now on changes nothing about the exit status."""
+    """Keep a late Ctrl-C from changing the exit status."""
     for number in (signal.SIGINT, signal.SIGTERM):
         signal.signal(number, signal.SIG_IGN)
 
 
 def _end_process(status: int) -> None:
-    """End this process at once: to take apart all that is in memory first would take 0.03 s."""
+    """Exit without tearing down the interpreter, which would take 0.03 s."""
     atexit._run_exitfuncs()
     for stream in (sys.stdout, sys.stderr):
-        with contextlib.suppress(OSError):  # told before, if it is more than a reader that went away
+        with contextlib.suppress(OSError):  # already reported, unless the reader has just gone away
             stream.flush()
     os._exit(status)
 

@@ -1,4 +1,4 @@
-"""``conclave mutate MODEL``: whether a suite would notice mistakes in a model."""
+"""``conclave mutate MODEL``: mutation testing, which measures whether a suite catches mistakes in a model."""
 
 from __future__ import annotations
 
@@ -18,7 +18,6 @@ NAME = "mutate"
 
 
 def add_to(commands: Any) -> None:
-    """Declare the subcommand."""
     command = commands.add_parser(
         NAME,
         help="make small changes in a model: does its suite catch them?",
@@ -36,8 +35,7 @@ def add_to(commands: Any) -> None:
     command.set_defaults(action=run)
 
 
-def run(chosen: argparse.Namespace) -> int:
-    """Do it; the exit status."""
+def run(args: argparse.Namespace) -> int:
     from conclave.checking.comparing.mutants import mutants_of
     from conclave.checking.comparing.mutation_testing import End, MutantFate, fates
     from conclave.checking.find_model import find_model
@@ -46,45 +44,42 @@ def run(chosen: argparse.Namespace) -> int:
     from conclave.language.tables import has_tables
     from conclave.reports.mutants_text import mutants_text
 
-    model = find_model(chosen.model)
+    model = find_model(args.model)
     if has_tables(model):
         raise UsageError("mutate changes the rules of a model; an Actor has none, so use a mutation tester for Python")
-    parse_parameters(model, chosen.parameters)
-    parameters = dict(word.split("=", 1) for word in chosen.parameters)
-    configurations, mutants = _configurations(chosen), mutants_of(model)
+    parse_parameters(model, args.parameters)
+    parameters = dict(arg.split("=", 1) for arg in args.parameters)
+    configurations, mutants = _configurations(args), mutants_of(model)
     if not mutants:
-        raise UsageError(f"{chosen.model} has no rule of its own to change")
-    names = dict.fromkeys(one.suite.name for one in configurations)
-    where = ", ".join(names) or " ".join(chosen.parameters) or "its defaults, because it has no suite"
-    print(f"{chosen.model}: {len(mutants)} mutants, one at a time, checked with {where}\n", flush=True)
+        raise UsageError(f"{args.model} has no rule of its own to change")
+    names = dict.fromkeys(config.suite.name for config in configurations)
+    basis = ", ".join(names) or " ".join(args.parameters) or "its defaults, because it has no suite"
+    print(f"{args.model}: {len(mutants)} mutants, one at a time, checked with {basis}\n", flush=True)
     load_kernels(quiet=False)
-    found: list[MutantFate] = []
+    results: list[MutantFate] = []
     with suppress(KeyboardInterrupt):
-        for fate in fates(chosen.model, mutants, configurations, parameters, chosen.seconds, chosen.cluster):
-            found.append(fate)
-            _show(found, len(mutants))
-    tried = {fate.mutant for fate in found}
-    found += [MutantFate(mutant, End.LEFT_OUT) for mutant in mutants if mutant not in tried]
-    print(mutants_text(found))
-    return DIFFERENT if any(fate.end in (End.SURVIVED, End.LEFT_OUT) for fate in found) else EXPECTED
+        for result in fates(args.model, mutants, configurations, parameters, args.seconds, args.cluster):
+            results.append(result)
+            _show(results, len(mutants))
+    tried = {result.mutant for result in results}
+    results += [MutantFate(mutant, End.LEFT_OUT) for mutant in mutants if mutant not in tried]
+    print(mutants_text(results))
+    return DIFFERENT if any(r.end in (End.SURVIVED, End.LEFT_OUT) for r in results) else EXPECTED
 
 
-def _show(found: list[MutantFate], count: int) -> None:
-    """How far it is, where somebody watches."""
+def _show(done: list[MutantFate], count: int) -> None:
     if sys.stderr.isatty():
-        print(f"\r{len(found)} of {count} ", end="" if len(found) < count else "\r\x1b[K", file=sys.stderr, flush=True)
+        print(f"\r{len(done)} of {count} ", end="" if len(done) < count else "\r\x1b[K", file=sys.stderr, flush=True)
 
 
-def _configurations(chosen: argparse.Namespace) -> list[Configuration]:
-    """Those of the suite that is given, or of those about the model; none where parameters are given."""
+def _configurations(args: argparse.Namespace) -> list[Configuration]:
+    """Return the configurations of ``--suite`` or of the model's suites; none if parameters are given."""
     from conclave.checking.find_model import find_model
     from conclave.checking.suites.suite import find_suite, read_suite
     from conclave.checking.suites.suites_about import quickest_first, suites_about
 
-    if chosen.parameters and chosen.suite:
+    if args.parameters and args.suite:
         raise UsageError("give a suite or parameters, not both")
-    if chosen.parameters:
+    if args.parameters:
         return []
-    return quickest_first(
-        [read_suite(find_suite(chosen.suite))] if chosen.suite else suites_about(find_model(chosen.model))
-    )
+    return quickest_first([read_suite(find_suite(args.suite))] if args.suite else suites_about(find_model(args.model)))

@@ -1,4 +1,4 @@
-"""``conclave new NAME``: a model, its suite and its test, to begin with."""
+"""``conclave new NAME``: create a starter model with a suite and a test."""
 
 from __future__ import annotations
 
@@ -24,7 +24,6 @@ _FILES = {
 
 
 def add_to(commands: Any) -> None:
-    """Declare the subcommand."""
     command = commands.add_parser(
         NAME,
         help="write a model, a suite and a test to start from",
@@ -35,29 +34,28 @@ def add_to(commands: Any) -> None:
     command.set_defaults(action=run)
 
 
-def run(chosen: argparse.Namespace) -> int:
-    """Do it; the exit status."""
-    module = _module_name(chosen.name)
-    title = "".join(part[:1].upper() + part[1:] for part in module.split("_"))
+def run(args: argparse.Namespace) -> int:
+    module = _module_name(args.name)
+    class_name = "".join(part[:1].upper() + part[1:] for part in module.split("_"))
     texts = {file: (_TEMPLATES / file.format("my_election")).read_text("utf-8") for file in _FILES}
-    _demand_free(chosen.name, module, title, texts["{}.py"].replace("MyElection", ""))
+    _demand_free(args.name, module, class_name, texts["{}.py"].replace("MyElection", ""))
     for file, text in texts.items():
         with open(file.format(module), "x", encoding="utf-8") as target:
-            target.write(text.replace("my_election", module).replace("MyElection", title))
+            target.write(text.replace("my_election", module).replace("MyElection", class_name))
     width = max(len(file.format(module)) for file in _FILES)
-    print("\n".join(f"{file.format(module):<{width}}  {what}" for file, what in _FILES.items()))
+    print("\n".join(f"{file.format(module):<{width}}  {purpose}" for file, purpose in _FILES.items()))
     print(f"\nTry:\n  conclave run {module}.py n=3 --watch\n  conclave check {module}.toml\n  pytest test_{module}.py")
     return EXPECTED
 
 
 def _module_name(name: str) -> str:
-    """The name as one of a module: ``My-Election`` is ``my_election``."""
-    parted = re.sub(r"(?<=[a-z0-9])(?=[A-Z])", "_", name.removesuffix(".py"))
-    return re.sub(r"[\W_]+", "_", parted).strip("_").lower()
+    """Convert a name to snake case: ``My-Election`` becomes ``my_election``."""
+    separated = re.sub(r"(?<=[a-z0-9])(?=[A-Z])", "_", name.removesuffix(".py"))
+    return re.sub(r"[\W_]+", "_", separated).strip("_").lower()
 
 
-def _demand_free(name: str, module: str, title: str, text: str) -> None:
-    """Raise ``UsageError`` for a name that cannot be used, or that is taken. text: of the model, which has names."""
+def _demand_free(name: str, module: str, class_name: str, template: str) -> None:
+    """Raise ``UsageError`` if the name is invalid, or clashes with a file, a module or a name in ``template``."""
     if "/" in name:
         raise UsageError(f"{name}: files are written into the working directory: go there, and give a name alone")
     if not module.isidentifier() or iskeyword(module):
@@ -65,5 +63,5 @@ def _demand_free(name: str, module: str, title: str, text: str) -> None:
     for file in (file.format(module) for file in _FILES):
         if Path(file).exists():
             raise UsageError(f"{file} is there already: choose another name, or remove it")
-    if find_spec(module) is not None or iskeyword(title) or re.search(rf"\b{title}\b", text):
+    if find_spec(module) is not None or iskeyword(class_name) or re.search(rf"\b{class_name}\b", template):
         raise UsageError(f"something else is called {module} already: try my_{module}")

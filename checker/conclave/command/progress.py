@@ -1,4 +1,4 @@
-"""What long searches tell while they go on: how far they are, and each violation as soon as it is known."""
+"""Progress output during long searches, including counterexamples as soon as they are found."""
 
 from __future__ import annotations
 
@@ -14,12 +14,11 @@ from conclave.runs.progress import Progress, Watcher
 from conclave.runs.verdict import Run, Verdict
 
 _QUIET_SECONDS = 1.0
-"""A search that ends sooner says nothing: its report is there at once."""
+"""Searches that end sooner show no progress."""
 _PLAIN_SECONDS = 10.0
 
 
 def words(progress: Progress) -> str:
-    """How far a search has come, in a line."""
     if progress.doing:
         memory = f", {progress.memory >> 20} of {progress.limit >> 20} MB" if progress.memory else ""
         return f"{progress.title}: {progress.doing}, {progress.seconds:.0f} s{memory}"
@@ -38,7 +37,7 @@ def words(progress: Progress) -> str:
 
 
 class Live:
-    """Shows nothing at all: for output that programs read."""
+    """The base class of progress displays. It prints nothing, as is needed for ``--json``."""
 
     watch: Watcher | None = None
 
@@ -47,14 +46,14 @@ class Live:
         """The properties whose counterexamples were printed during the search."""
 
     def tell(self, verdict: Verdict) -> None:
-        """Show a violation as soon as it is known."""
+        """Receive a verdict as soon as it is known."""
 
     def end(self) -> None:
-        """The search is over."""
+        """Clear the display."""
 
 
 class _Plain(Live):
-    """A plain line now and then."""
+    """Prints a line every ``_PLAIN_SECONDS``, for output that is not a terminal."""
 
     def __init__(self) -> None:
         super().__init__()
@@ -68,7 +67,7 @@ class _Plain(Live):
 
 
 class _Terminal(Live):
-    """One line that changes, and counterexamples above it."""
+    """Keeps one status line up to date, and prints counterexamples above it."""
 
     def __init__(self, everything: bool, diagram: bool) -> None:
         super().__init__()
@@ -89,7 +88,7 @@ class _Terminal(Live):
         sys.stderr.flush()
 
     def _tell_violations(self) -> None:
-        """Print the first counterexample, or all of them if everything is to be shown; the others have to wait."""
+        """Print the first counterexample, or all with ``everything``. The rest appear in the final report."""
         from conclave.checking.simplify_counterexample import retold
         from conclave.command.show import violations_text
 
@@ -110,24 +109,24 @@ class _Terminal(Live):
 
 @contextmanager
 def watching(quiet: bool = False, everything: bool = False, diagram: bool = False) -> Iterator[Live]:
-    """What shows progress while the block runs. everything, diagram: as for ``show_run``."""
+    """Provide the display that suits the output. ``everything`` and ``diagram`` are as for ``show_run``."""
     is_terminal = sys.stderr.isatty() and os.environ.get("TERM") != "dumb"
-    live = Live() if quiet else _Terminal(everything, diagram) if is_terminal else _Plain()
+    display = Live() if quiet else _Terminal(everything, diagram) if is_terminal else _Plain()
     try:
-        yield live
+        yield display
     finally:
-        live.end()
+        display.end()
 
 
 def load_kernels(quiet: bool) -> None:
-    """Load the search, and say so if its code cannot be kept."""
+    """Load the compiled search kernels, and warn if they cannot be cached."""
     from conclave.native.kernels.load_kernels import load_kernels
 
-    load_kernels(None if quiet else lambda words: print(f"conclave: {words}", file=sys.stderr, flush=True))
+    load_kernels(None if quiet else lambda text: print(f"conclave: {text}", file=sys.stderr, flush=True))
 
 
 def _fitted(line: str) -> str:
-    """As many parts of the line as have room, without its title where that takes too much."""
+    """Fit a status line to the terminal by dropping trailing parts, and the title if it is too long."""
     import shutil
 
     width = shutil.get_terminal_size().columns - 1
@@ -139,7 +138,7 @@ def _fitted(line: str) -> str:
 
 
 class Counter:
-    """Counts up to ``total`` while its block runs."""
+    """A context manager that shows "k of ``total``" on a terminal."""
 
     def __init__(self, total: int) -> None:
         self._total, self._done = total, 0
@@ -155,7 +154,6 @@ class Counter:
             print(f"{self._done} of {self._total} are done; the same command continues there", file=sys.stderr)
 
     def show(self, done: int) -> None:
-        """So many are done."""
         self._done = done
         if self._is_shown:
             sys.stdout.flush()
@@ -163,7 +161,6 @@ class Counter:
             sys.stderr.flush()
 
     def clear(self) -> None:
-        """Make room for other output."""
         if self._is_shown:
             sys.stderr.write("\r\x1b[2K")
             sys.stderr.flush()

@@ -1,4 +1,4 @@
-"""What one may import from ``conclave`` itself."""
+"""The public names of the package ``conclave``."""
 
 from conclave.actors.actor import Actor
 from conclave.command.api import assert_holds, check, conformance, explore, replay

@@ -1,8 +1,7 @@
-"""Suites under pytest: ``pytest my_suite.toml`` runs a test for each configuration.
+"""A pytest plugin: ``pytest my_suite.toml`` runs one test per configuration.
 
-Only files that are named are collected (on the command line, or in ``testpaths``): a suite may take minutes, and nobody
-asked for these by naming a directory. pytest loads this file in every project, so it imports nothing of Conclave before
-there is a suite.
+A suite may take minutes, so only files named on the command line or in ``testpaths`` are collected, not whole
+directories. pytest loads this plugin in every project, so it imports Conclave only once it meets a suite.
 """
 
 from __future__ import annotations
@@ -22,24 +21,23 @@ LARGE = "--conclave-large"
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
-    """Declare what may be asked for."""
     parser.getgroup("conclave").addoption(LARGE, action="store_true", help="check large configurations of suites, too")
 
 
 def _collect_file(file_path: Path, parent: pytest.Collector) -> pytest.Collector | None:
-    """Take a suite that somebody named; other TOML files are left to others."""
+    """Collect a suite that was named explicitly. Other TOML files are left to other plugins."""
     if file_path.suffix != ".toml" or not parent.session.isinitpath(file_path) or not _means_a_suite(file_path):
         return None
     collector: pytest.Collector = SuiteFile.from_parent(parent, path=file_path)
     return collector
 
 
-if hasattr(pytest, "version_tuple"):  # before 7, pytest refuses this hook, and with it every test of every project
+if hasattr(pytest, "version_tuple"):  # pytest before version 7 rejects this hook, which would break every project
     pytest_collect_file = _collect_file
 
 
 def _means_a_suite(path: Path) -> bool:
-    """Whether a file has the key of a model or of configurations; one that cannot be read is to say so."""
+    """Return whether a file has the keys of a suite. An unreadable file counts, so that its error is reported."""
     from conclave.base.errors import UsageError
     from conclave.checking.suites.toml_values import read_toml
 
@@ -50,10 +48,10 @@ def _means_a_suite(path: Path) -> bool:
 
 
 class SuiteFile(pytest.File):
-    """A suite: its tests are its configurations."""
+    """A suite, with one test per configuration."""
 
     def collect(self) -> Iterator[ConfigurationTest]:
-        """The configurations, in their order; raises ``CollectError`` for a suite with a mistake."""
+        """Yield the configurations in order. Raise ``CollectError`` if the suite is invalid."""
         from conclave.base.errors import UsageError
         from conclave.checking.suites.suite import read_suite
 
@@ -61,14 +59,14 @@ class SuiteFile(pytest.File):
             suite = read_suite(self.path)
         except UsageError as mistake:
             raise self.CollectError(str(mistake)) from None
-        for one in suite.configurations:
+        for config in suite.configurations:
             yield ConfigurationTest.from_parent(
-                self, name=one.name.replace("::", ":"), configuration=one, line=one.line - 1
+                self, name=config.name.replace("::", ":"), configuration=config, line=config.line - 1
             )
 
 
 class Unexpected(AssertionError):
-    """What was found is not what the suite expects."""
+    """A result differs from the expectation in the suite."""
 
     def __init__(self, place: str, checked: Checked) -> None:
         from conclave.reports.assertion import difference_text
@@ -78,17 +76,17 @@ class Unexpected(AssertionError):
 
 
 class ConfigurationTest(pytest.Item):
-    """A configuration: it passes if all is as expected. line: where it starts in the suite, from 0."""
+    """The test of one configuration. ``line`` is its first line in the suite, counted from 0."""
 
-    def __init__(self, configuration: Configuration, line: int, **others: Any) -> None:
-        super().__init__(**others)
+    def __init__(self, configuration: Configuration, line: int, **kwargs: Any) -> None:
+        super().__init__(**kwargs)
         self.configuration = configuration
         self.line = line
         if configuration.large and not self.config.getoption(LARGE):
             self.add_marker(pytest.mark.skip(reason=f"large: checked with {LARGE}"))
 
     def runtest(self) -> None:
-        """Check it, with this process's share of the cores and the memory."""
+        """Check the configuration with this process's share of the cores and the memory."""
         from conclave.base.cores import usable_cores
         from conclave.checking.suites.check_suites import Plan, check_one
         from conclave.language.warnings import issue
@@ -104,15 +102,14 @@ class ConfigurationTest(pytest.Item):
             raise Unexpected(f"{os.path.relpath(self.path)}:{self.line + 1}", checked)
 
     def repr_failure(self, excinfo: pytest.ExceptionInfo[BaseException], style: Any = None) -> Any:
-        """What differs, and the run that shows it; a traceback only for a mistake of Conclave's own."""
+        """Show the differences and the counterexample. Only a bug in Conclave gets a traceback."""
         if not isinstance(excinfo.value, Unexpected):
             return super().repr_failure(excinfo, style)
         shown = excinfo.getrepr(style="value", chain=False)
-        if shown.reprcrash is not None:  # which the last lines of pytest and other tools are made of
+        if shown.reprcrash is not None:  # used by pytest's summary and by other tools
             shown.reprcrash.path, shown.reprcrash.lineno = str(self.path), self.line + 1
             shown.reprcrash.message = excinfo.value.summary
         return shown
 
     def reportinfo(self) -> tuple[Path, int, str]:
-        """Where it stands, and its title."""
         return self.path, self.line, self.name

@@ -31,7 +31,6 @@ NAME = "run"
 
 
 def add_to(commands: Any) -> None:
-    """Declare the subcommand."""
     command = commands.add_parser(
         NAME,
         help="check one configuration of a model",
@@ -74,16 +73,16 @@ def add_to(commands: Any) -> None:
 
 
 def _options() -> dict[Option[Any], list[str]]:
-    """What may be said to engines, with the names of those that listen."""
-    found: dict[Option[Any], list[str]] = {}
+    """Map each engine option to the names of the engines that accept it."""
+    accepted_by: dict[Option[Any], list[str]] = {}
     for name, engine in engines().items():
         for option in engine.options:
-            found.setdefault(option, []).append(name)
-    return found
+            accepted_by.setdefault(option, []).append(name)
+    return accepted_by
 
 
 def _add(command: Any, option: Option[Any]) -> None:
-    """Declare an option of an engine; one that is not given leaves no trace."""
+    """Add an engine option. If it is not given, it is absent from the namespace."""
     if option.parse is None:
         command.add_argument(option.flag, action="store_true", default=argparse.SUPPRESS, help=option.help)
     else:
@@ -92,92 +91,91 @@ def _add(command: Any, option: Option[Any]) -> None:
         )
 
 
-def run(chosen: argparse.Namespace) -> int:
-    """Do it; the exit status."""
+def run(args: argparse.Namespace) -> int:
     from conclave.checking.find_model import find_model, shown_by
     from conclave.command.progress import load_kernels, watching
     from conclave.language.parameter_words import bind, parse_parameters
     from conclave.runs.memory_limit import default_memory, parse_memory
 
-    deadline = Deadline(chosen.seconds)
-    check_targets(chosen)
-    memory = parse_memory(chosen.memory) if chosen.memory else default_memory()
+    deadline = Deadline(args.seconds)
+    check_targets(args)
+    memory = parse_memory(args.memory) if args.memory else default_memory()
     try:
         with time_limit(deadline):
-            model = find_model(chosen.model)
-            bound = bind(model, parse_parameters(model, chosen.parameters))
+            model = find_model(args.model)
+            bound = bind(model, parse_parameters(model, args.parameters))
     except GaveUp as problem:
-        raise UsageError(f"{problem}, while {chosen.model} was being loaded; give more with --seconds") from None
-    if chosen.debug and not has_tables(model):
+        raise UsageError(f"{problem}, while {args.model} was being loaded; give more with --seconds") from None
+    if args.debug and not has_tables(model):
         raise UsageError("--debug replays the code of an Actor; for a model, --all shows what each step changes")
     with deadline.paused():
-        load_kernels(quiet=chosen.json)
-    with watching(quiet=chosen.json, everything=chosen.all, diagram=chosen.diagram) as live:
+        load_kernels(quiet=args.json)
+    with watching(quiet=args.json, everything=args.all, diagram=args.diagram) as display:
         request = Request(
             bound,
-            chosen.model,
-            tuple(chosen.property) or shown_by(model),
+            args.model,
+            tuple(args.property) or shown_by(model),
             memory,
             deadline,
-            chosen.threads,
-            {option.name: getattr(chosen, option.name) for option in _options() if hasattr(chosen, option.name)},
-            live.watch,
-            live.tell,
+            args.threads,
+            {option.name: getattr(args, option.name) for option in _options() if hasattr(args, option.name)},
+            display.watch,
+            display.tell,
         )
-        result = ask(request, chosen.engine or AUTO)
+        result = ask(request, args.engine or AUTO)
     if any(verdict.overflow for verdict in result.verdicts):
         from conclave.checking.sizing import with_needed_sizes
 
         result = with_needed_sizes(request, result)
-    if chosen.engine in (None, AUTO, EXPLORER):
+    if args.engine in (None, AUTO, EXPLORER):
         result = _with_hint(request, result)
     if any(verdict.trace is not None for verdict in result.verdicts):
         from conclave.checking.simplify_counterexample import retold
         from conclave.command.show import counterexamples
         from conclave.reports.output import outputs
 
-        needs_all = chosen.all or chosen.json or any(getattr(chosen, output.name, None) for output in outputs())
-        shown = [verdict.property for verdict in counterexamples(result, False, live.told)[1]]
+        needs_all = args.all or args.json or any(getattr(args, output.name, None) for output in outputs())
+        shown = [verdict.property for verdict in counterexamples(result, False, display.told)[1]]
         result = retold(result, None if needs_all else shown, deadline)
-    Last(chosen.last).tell_changes({result.title: findings_of(result)})
+    Last(args.last).tell_changes({result.title: findings_of(result)})
     try:
-        write_run(chosen, result)
-    finally:  # what cannot be written keeps nothing back
-        _print(chosen, result, live.told)
-    if chosen.debug:
+        write_run(args, result)
+    finally:  # print the result even if a report cannot be written
+        _print(args, result, display.told)
+    if args.debug:
         _debug(result)
     return EXPECTED if result.holds and not result.interrupted else DIFFERENT
 
 
-def _debug(run: Run) -> None:
+def _debug(result: Run) -> None:
     from conclave.actors.replay import debug
     from conclave.command.show import counterexamples
 
-    for verdict in counterexamples(run, False, ())[1]:
+    for verdict in counterexamples(result, False, ())[1]:
         assert verdict.trace is not None
         debug(verdict.trace)
 
 
-def _with_hint(request: Request, run: Run) -> Run:
-    """The answer, with a note how to ask it of every number of nodes where the model says why it holds.
+def _with_hint(request: Request, result: Run) -> Run:
+    """Add a note that suggests ``--engine every-n`` if the model has lemmas or measures for a property.
 
-    What it says of single properties is meant for the parameters that it has by default.
+    Measures, and lemmas that name one property, are assumed to be meant for the default parameters.
     """
-    may_hold = {one.property for one in run.verdicts if one.outcome in (Outcome.HOLDS, Outcome.UNKNOWN)}
-    states = [one for one in request.chosen.states if one.name in may_hold]
-    names = [one.name for one in states if one.scope is Scope.ALWAYS and lemmas_for(request.model, one.name)]
+    may_hold = {v.property for v in result.verdicts if v.outcome in (Outcome.HOLDS, Outcome.UNKNOWN)}
+    states = [prop for prop in request.chosen.states if prop.name in may_hold]
+    names = [p.name for p in states if p.scope is Scope.ALWAYS and lemmas_for(request.model, p.name)]
     if shown_parameters(request.model).keys() <= {"n"}:
-        names += [one.name for one in states if is_explained(request.model, one.name)]
+        names += [p.name for p in states if is_explained(request.model, p.name)]
         if marked_names(type(request.model), MEASURE):
-            names += [one.name for one, claim in request.chosen.temporal if one.name in may_hold and is_linear(claim)]
+            names += [p.name for p, formula in request.chosen.temporal if p.name in may_hold and is_linear(formula)]
     if not names:
-        return run
+        return result
     hint = f"this can be asked for every n: --engine every-n --property {shlex.quote(names[0])}"
-    return replace(run, notes=(*run.notes, hint))
+    return replace(result, notes=(*result.notes, hint))
 
 
-def _print(chosen: argparse.Namespace, result: Run, told: Collection[str]) -> None:
-    if chosen.json:
+def _print(args: argparse.Namespace, result: Run, printed: Collection[str]) -> None:
+    if args.json:
         from conclave.command.as_json import run_as_dict
 
         json.dump(run_as_dict(result), sys.stdout, indent=2)
@@ -185,4 +183,4 @@ def _print(chosen: argparse.Namespace, result: Run, told: Collection[str]) -> No
     else:
         from conclave.command.show import show_run
 
-        show_run(result, chosen.all, chosen.diagram, told)
+        show_run(result, args.all, args.diagram, printed)

@@ -11,7 +11,6 @@ NAME = "serve"
 
 
 def add_to(commands: Any) -> None:
-    """Declare the subcommand."""
     command = commands.add_parser(
         NAME,
         help="run one node of an Actor on a real network",
@@ -33,8 +32,7 @@ def add_to(commands: Any) -> None:
     command.set_defaults(action=run)
 
 
-def run(chosen: argparse.Namespace) -> int:
-    """Do it until interrupted; the exit status."""
+def run(args: argparse.Namespace) -> int:
     import asyncio
     import logging
 
@@ -44,17 +42,17 @@ def run(chosen: argparse.Namespace) -> int:
     from conclave.language.parameter_words import parse_parameters
     from conclave.language.tables import has_tables
 
-    model: Any = find_model(chosen.model)
+    model: Any = find_model(args.model)
     if not has_tables(model):
-        raise UsageError(f"{chosen.model} is a model, which can only be checked: write an Actor (conclave help code)")
-    given = {word.partition("=")[0].strip() for word in chosen.parameters}
-    values = {name: value for name, value in parse_parameters(model, chosen.parameters).items() if name in given}
+        raise UsageError(f"{args.model} is a model, which can only be checked: write an Actor (conclave help code)")
+    given = {arg.partition("=")[0].strip() for arg in args.parameters}
+    values = {name: value for name, value in parse_parameters(model, args.parameters).items() if name in given}
     logging.basicConfig(level=logging.INFO, format="%(asctime)s %(message)s")
-    disk = chosen.disk or f"{model.__name__.lower()}-{chosen.node}.json"
-    addresses = chosen.addresses.split(",") if chosen.addresses else ()
-    options = {"port": chosen.port, "tick": chosen.tick, "patience": chosen.patience}
+    disk = args.disk or f"{model.__name__.lower()}-{args.node}.json"
+    addresses = args.addresses.split(",") if args.addresses else ()
+    options = {"port": args.port, "tick": args.tick, "patience": args.patience}
     try:
-        asyncio.run(serve(model._kind, chosen.node, disk=disk, addresses=addresses, **options, **values))
+        asyncio.run(serve(model._kind, args.node, disk=disk, addresses=addresses, **options, **values))
     except KeyboardInterrupt:
         pass
     except ConclaveError:

@@ -1,4 +1,4 @@
-"""Probabilities and averages, printed for people."""
+"""Prints probabilities and expected costs."""
 
 from __future__ import annotations
 
@@ -8,18 +8,17 @@ from conclave.reports.text import trace_text
 from conclave.runs.chances import LEADER, Chances, Distribution, percent
 
 WIDTH = 20
-"""Signs that stand for all runs."""
+"""Length in characters of the bar for probability 1."""
 
 ROWS = 8
-"""Of the table."""
 
 
 def show_chances(chances: Chances) -> None:
-    """Print all that is known: how likely, how much on average, how soon, and what the worst scheduler does."""
+    """Print the probability, the expected costs, their distribution, and a run of the worst-case scheduler."""
     rows = rows_of(chances)
-    width = max(len(what) for what, _ in rows)
-    for what, words in rows:
-        print(f"  {what:<{width}}   {words}")
+    width = max(len(label) for label, _ in rows)
+    for label, value in rows:
+        print(f"  {label:<{width}}   {value}")
     if chances.distribution is not None and len(chances.distribution.worst) > 1:
         _show(chances.distribution, "elections" if chances.event == LEADER else "runs")
     for average in chances.averages:
@@ -34,13 +33,13 @@ def show_chances(chances: Chances) -> None:
         print(trace_text(chances.trap, terminal_width()))
 
 
-def _show(distribution: Distribution, runs: str) -> None:
-    what, marks = distribution.what, [mark for mark in distribution.marks if mark[2]][-ROWS:]
+def _show(distribution: Distribution, noun: str) -> None:
+    unit, marks = distribution.what, [mark for mark in distribution.marks if mark[2]][-ROWS:]
     rows = [(count_words(k), f"{percent(low):>5} %", f"{percent(high):>5} %", low) for k, low, high in marks]
     differ = any(low != high for _, low, high, _ in rows)
-    width = max([len(what), *(len(row[0]) for row in rows)])
-    print(f"\n  {what:>{width}}   finished by then{' (worst-case and best-case scheduler)' if differ else ''}")
-    for k, low, high, part in rows:
-        print(f"  {k:>{width}}   {low}{f'  {high}' if differ else ''}  {'█' * int(part * WIDTH)}".rstrip())
+    width = max([len(unit), *(len(row[0]) for row in rows)])
+    print(f"\n  {unit:>{width}}   finished by then{' (worst-case and best-case scheduler)' if differ else ''}")
+    for k, low, high, fraction in rows:
+        print(f"  {k:>{width}}   {low}{f'  {high}' if differ else ''}  {'█' * int(fraction * WIDTH)}".rstrip())
     if distribution.quantile is not None:
-        print(f"  99 of 100 {runs} take at most {count_words(distribution.quantile)} {what}")
+        print(f"  99 of 100 {noun} take at most {count_words(distribution.quantile)} {unit}")

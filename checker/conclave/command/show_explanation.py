@@ -1,4 +1,4 @@
-"""What became of logs, for people and for machines: who led when, and whether a run of the model explains it."""
+"""Output of ``conclave explain``, as text or JSON: who led when, and whether the logs are a run of the model."""
 
 from __future__ import annotations
 
@@ -20,83 +20,81 @@ from conclave.systems.logs.told_steps import Stuck
 
 PROPERTY = "explained"
 LONGEST = 200
-"""Characters of a line that are shown."""
 
 MOST_LEADS = 30
-"""Rows of a table; of more, the first and the last are shown."""
+"""Longer tables show only their first and last rows."""
 
 MOST_BREACHES = 3
-"""Broken rules that are shown: later ones are often consequences."""
+"""Number of protocol violations shown. Later ones are often consequences of the first."""
 
 ENVIRONMENT = ("losses", "order", "room", "check_quorum", "lease", "final_wait", "detailed", "logs", "zxids", "rounds")
-"""Parameters that logs always have alike: no news in a title."""
+"""Parameters that are the same for all logs, and so are omitted from the title."""
 
 
-def run_of(found: Explanation, name: str) -> Run:
-    """The explanation as a run with one verdict, which all reports can tell."""
-    is_open = found.doubts or not (found.is_complete or found.breaches)
-    outcome = Outcome.UNKNOWN if is_open else Outcome.HOLDS if found.is_explained else Outcome.VIOLATED
-    if found.is_explained and not found.doubts:
+def run_of(report: Explanation, name: str) -> Run:
+    """Wrap an explanation in a ``Run`` with one verdict, so that every report format can show it."""
+    is_open = report.doubts or not (report.is_complete or report.breaches)
+    outcome = Outcome.UNKNOWN if is_open else Outcome.HOLDS if report.is_explained else Outcome.VIOLATED
+    if report.is_explained and not report.doubts:
         outcome = Outcome.HOLDS
-    scope = f"{found.steps} steps, {found.unseen} of which left no line"
-    reason = "; ".join(found.doubts)
-    if found.breaches:
-        reason = f"{_at(found.breaches[0].lines[-1])}: {found.breaches[0].rule}: {found.breaches[0].words}"
-    elif not reason and found.stuck:
-        reason = f"{_place(found.stuck[0].event)}: {found.stuck[0].obstacle.reason}"
+    scope = f"{report.steps} steps, {report.unseen} of which left no line"
+    reason = "; ".join(report.doubts)
+    if report.breaches:
+        reason = f"{_at(report.breaches[0].lines[-1])}: {report.breaches[0].rule}: {report.breaches[0].words}"
+    elif not reason and report.stuck:
+        reason = f"{_place(report.stuck[0].event)}: {report.stuck[0].obstacle.reason}"
     doc = "The logs are a run of the model."
-    verdict = Verdict(PROPERTY, outcome, scope, "logs", doc, trace=found.trace, reason=reason)
-    parameters = {key: value for key, value in shown_parameters(found.trace.model).items() if value != "unlimited"}
-    if found.logs.complete:
+    verdict = Verdict(PROPERTY, outcome, scope, "logs", doc, trace=report.trace, reason=reason)
+    parameters = {key: value for key, value in shown_parameters(report.trace.model).items() if value != "unlimited"}
+    if report.logs.complete:
         parameters = {key: value for key, value in parameters.items() if key not in ENVIRONMENT}
-    return Run(found.trace.model, name, parameters, (verdict,))
+    return Run(report.trace.model, name, parameters, (verdict,))
 
 
-def show_explanation(found: Explanation, run: Run, diagram: bool) -> None:
-    """Print it on standard output: first what happened, then the verdict."""
-    print(f"{run.title}\n")
-    if found.leads:
-        _table(_lead_rows(found.leads, found.logs.term))
-    elif found.logs.evidence is not None:
+def show_explanation(report: Explanation, result: Run, diagram: bool) -> None:
+    print(f"{result.title}\n")
+    if report.leads:
+        _table(_lead_rows(report.leads, report.logs.term))
+    elif report.logs.evidence is not None:
         print("  no line tells of a leader\n")
-    if found.failures and found.logs.evidence is not None:
-        _show_failures(found.failures, found.logs.evidence.term)
-    verdict = run.verdicts[0]
-    if found.breaches:
-        rules = listed(dict.fromkeys(one.rule for one in found.breaches))
+    if report.failures and report.logs.evidence is not None:
+        _show_failures(report.failures, report.logs.evidence.term)
+    verdict = result.verdicts[0]
+    if report.breaches:
+        rules = listed(dict.fromkeys(breach.rule for breach in report.breaches))
         print(f"  {mark(verdict.outcome)} the logs break the protocol: {rules}")
-    elif found.doubts:
+    elif report.doubts:
         print(f"  {mark(verdict.outcome)} the logs do not say enough to tell whether they are a run of the model:")
-        for doubt in found.doubts:
+        for doubt in report.doubts:
             print(filled(doubt, "    - ", 6))
-        if found.is_explained and found.steps and not found.logs.is_size_unknown:
+        if report.is_explained and report.steps and not report.logs.is_size_unknown:
             print(f"    What they say is a run of the model: {verdict.scope}")
-    elif found.is_explained:
+    elif report.is_explained:
         print(f"  {mark(verdict.outcome)} the logs are a run of the model: {verdict.scope}")
-        if found.missing:
-            print(f"    (if lines are missing: {', '.join(found.missing)})")
+        if report.missing:
+            print(f"    (if lines are missing: {', '.join(report.missing)})")
     else:
         print(f"  {mark(verdict.outcome)} no run of the model does what the logs say")
         print(f"    (the longest that was found: {verdict.scope})")
-    if found.logs.total:
-        print(f"    {_lines(found)}")
-    if found.logs.joined and not found.breaches:
-        print(filled(_joined(found.logs), "    ", 4))
-    for note in _notes(found.logs):
+    if report.logs.total:
+        print(f"    {_lines(report)}")
+    if report.logs.joined and not report.breaches:
+        print(filled(_joined(report.logs), "    ", 4))
+    for note in _notes(report.logs):
         print(filled(note, "    ", 6))
-    if found.breaches:
-        _show_breaches(found.breaches)
-    elif not found.logs.is_size_unknown:  # a model with too few nodes would give misleading reasons
-        _show_stuck(found)
+    if report.breaches:
+        _show_breaches(report.breaches)
+    elif not report.logs.is_size_unknown:  # a model with too few nodes would give misleading reasons
+        _show_stuck(report)
     if diagram:
         from conclave.reports.sequence.text import diagram_text
 
-        names = (f"{node_name(found.trace.model, node)} is {name}" for name, node in found.names.nodes.items())
-        print(f"\n{', '.join(names)}\n\n{diagram_text(found.trace, terminal_width() or 100)}")
+        names = (f"{node_name(report.trace.model, node)} is {name}" for name, node in report.names.nodes.items())
+        print(f"\n{', '.join(names)}\n\n{diagram_text(report.trace, terminal_width() or 100)}")
 
 
-def _lines(found: Explanation) -> str:
-    logs = found.logs
+def _lines(report: Explanation) -> str:
+    logs = report.logs
     verb = "is" if logs.about == 1 else "are"
     return f"{logs.about} of {logs.total} lines {verb} about elections"
 
@@ -107,39 +105,37 @@ def _notes(logs: Logs) -> list[str]:
 
 
 def _joined(logs: Logs) -> str:
-    """From where on logs are explained that begin in the middle."""
+    """Describe the point from which logs that begin mid-run are explained."""
     latest = max(logs.joined.values(), key=lambda line: line.time)
     place = f"{latest.file}:{latest.number}"
     since = f"{latest.clock[:12]} ({place})" if latest.clock else place
-    whose = "its log" if len(logs.joined) == 1 else "their logs"
-    return f"{listed(logs.joined)} already ran when {whose} began: explained from {since} on"
+    logs_text = "its log" if len(logs.joined) == 1 else "their logs"
+    return f"{listed(logs.joined)} already ran when {logs_text} began: explained from {since} on"
 
 
 def _lead_rows(leads: Sequence[Lead], term: str) -> list[tuple[str, ...]]:
-    """Who led when."""
     rows: list[tuple[str, ...]] = [("leader", term, "from", "for", "nobody led for", "why the election began")]
-    for one in leads:
-        until = "" if not one.line.time else "to the end" if one.seconds is None else _duration(one.seconds)
-        gap = "" if one.gap is None or not one.line.time else _duration(one.gap)
-        since = f"before {_when(one.line)}" if one.is_implied else _when(one.line)
-        if one.end is not None:
-            until = f"until {_when(one.end)}"
-        elif one.is_implied:
+    for lead in leads:
+        until = "" if not lead.line.time else "to the end" if lead.seconds is None else _duration(lead.seconds)
+        gap = "" if lead.gap is None or not lead.line.time else _duration(lead.gap)
+        since = f"before {_when(lead.line)}" if lead.is_implied else _when(lead.line)
+        if lead.end is not None:
+            until = f"until {_when(lead.end)}"
+        elif lead.is_implied:
             until = ""
-        rows.append((str(one.leader), str(one.term or ""), since, until, gap, one.why))
+        rows.append((str(lead.leader), str(lead.term or ""), since, until, gap, lead.why))
     return rows
 
 
 def _show_failures(failures: Sequence[Failure], term: str) -> None:
-    """Who stood in vain, and why."""
     rows: list[tuple[str, ...]] = [("not elected", "stood", term, "from", "last", "votes", "why")]
-    for one in failures:
-        times = {0: "never", 1: "once"}.get(one.times, f"{one.times} times")
-        terms = " to ".join(map(str, dict.fromkeys(one.terms)))
-        of = f", needs {one.needed}" if one.needed > one.voters // 2 + 1 or (one.needed and one.voters < 2) else ""
-        votes = "" if one.votes is None else f"{one.votes}{f' of {one.voters}' if one.voters > 1 else ''}{of}"
-        last = "" if one.last is one.first else _when(one.last)
-        rows.append((one.candidate, times, terms, _when(one.first), last, votes, printable(one.why)))
+    for f in failures:
+        times = {0: "never", 1: "once"}.get(f.times, f"{f.times} times")
+        terms = " to ".join(map(str, dict.fromkeys(f.terms)))
+        quorum = f", needs {f.needed}" if f.needed > f.voters // 2 + 1 or (f.needed and f.voters < 2) else ""
+        votes = "" if f.votes is None else f"{f.votes}{f' of {f.voters}' if f.voters > 1 else ''}{quorum}"
+        last = "" if f.last is f.first else _when(f.last)
+        rows.append((f.candidate, times, terms, _when(f.first), last, votes, printable(f.why)))
     _table(rows)
 
 
@@ -148,11 +144,11 @@ def _when(line: Line) -> str:
 
 
 def _table(rows: Sequence[tuple[str, ...]]) -> None:
-    """Print a heading and rows, without the columns that are empty."""
+    """Print rows, of which the first is the header. Empty columns are omitted."""
     if len(rows) > MOST_LEADS + 1:
         half = MOST_LEADS // 2
-        more = (f"… {len(rows) - 1 - 2 * half} more", *[""] * (len(rows[0]) - 1))
-        rows = [*rows[: half + 1], more, *rows[-half:]]
+        gap = (f"… {len(rows) - 1 - 2 * half} more", *[""] * (len(rows[0]) - 1))
+        rows = [*rows[: half + 1], gap, *rows[-half:]]
     kept = [k for k in range(len(rows[0])) if any(row[k] for row in rows[1:])]
     widths = {k: max(len(row[k]) for row in rows) for k in kept}
     for row in rows:
@@ -167,17 +163,17 @@ def _duration(seconds: float) -> str:
     return f"{minutes} min" if minutes < 120 else f"{minutes // 60} h {minutes % 60} min"
 
 
-def _show_stuck(found: Explanation) -> None:
-    against = [one for one in found.stuck if not one.obstacle.waits]
-    for one in against:
-        _show(one)
-    waiting = [one for one in found.stuck if one.obstacle.waits]
-    if waiting and against:
+def _show_stuck(report: Explanation) -> None:
+    blocked = [stuck for stuck in report.stuck if not stuck.obstacle.waits]
+    for stuck in blocked:
+        _show(stuck)
+    waiting = [stuck for stuck in report.stuck if stuck.obstacle.waits]
+    if waiting and blocked:
         print("\nwaiting for a message that nobody sent, which may be a consequence:")
-        for one in waiting:
-            print(f"  {_place(one.event)}")
-    for one in [] if against else waiting:
-        _show(one)
+        for stuck in waiting:
+            print(f"  {_place(stuck.event)}")
+    for stuck in [] if blocked else waiting:
+        _show(stuck)
 
 
 def _show(stuck: Stuck) -> None:
@@ -190,16 +186,16 @@ def _show(stuck: Stuck) -> None:
 
 
 def _show_breaches(breaches: Sequence[Breach]) -> None:
-    for one in breaches[:MOST_BREACHES]:
-        print(f"\n{_at(one.lines[-1])}: {printable(one.words)}")
-        for line in dict.fromkeys(one.lines):
+    for breach in breaches[:MOST_BREACHES]:
+        print(f"\n{_at(breach.lines[-1])}: {printable(breach.words)}")
+        for line in dict.fromkeys(breach.lines):
             print(f"    {_at(line)}: {_quoted(line)}")
     if len(breaches) > MOST_BREACHES:
         print(f"\nand {len(breaches) - MOST_BREACHES} more; --json lists all")
 
 
 def _quoted(line: Line) -> str:
-    """The message of a line, with the fields that a structured log keeps apart."""
+    """Return the message of a log line, followed by its structured fields."""
     fields = line.fields.get("attr") or {
         key: value for key, value in line.fields.items() if "@module" in line.fields and key[0] != "@"
     }
@@ -219,64 +215,63 @@ def _lines_as_dicts(lines: Sequence[Line]) -> list[dict[str, Any]]:
     return [{"file": line.file, "line": line.number, "text": line.text} for line in lines]
 
 
-def explanation_as_dict(found: Explanation, run: Run) -> dict[str, Any]:
-    """The same as plain dictionaries."""
+def explanation_as_dict(report: Explanation, result: Run) -> dict[str, Any]:
     return {
-        "model": run.name,
-        "parameters": run.parameters,
-        "explained": found.is_explained and not found.doubts,
-        "complete": found.is_complete,
-        "doubts": list(found.doubts),
-        "begins": {str(node): f"{line.file}:{line.number}" for node, line in found.logs.joined.items()},
-        "lines": {"about elections": found.logs.about, "all": found.logs.total},
+        "model": result.name,
+        "parameters": result.parameters,
+        "explained": report.is_explained and not report.doubts,
+        "complete": report.is_complete,
+        "doubts": list(report.doubts),
+        "begins": {str(node): f"{line.file}:{line.number}" for node, line in report.logs.joined.items()},
+        "lines": {"about elections": report.logs.about, "all": report.logs.total},
         "leaders": [
             {
-                "leader": str(one.leader),
-                "term": one.term,
-                "line": f"{one.line.file}:{one.line.number}",
-                "time": one.line.clock,
-                "seconds": one.seconds,
-                "nobody before": one.gap,
-                "why": one.why,
+                "leader": str(lead.leader),
+                "term": lead.term,
+                "line": f"{lead.line.file}:{lead.line.number}",
+                "time": lead.line.clock,
+                "seconds": lead.seconds,
+                "nobody before": lead.gap,
+                "why": lead.why,
             }
-            for one in found.leads
+            for lead in report.leads
         ],
         "failed elections": [
             {
-                "candidate": one.candidate,
-                "times": one.times,
-                "terms": list(one.terms),
-                "line": _at(one.first),
-                "time": one.first.clock,
-                "votes": one.votes,
-                "voters": one.voters or None,
-                "needed": one.needed or None,
-                "others": dict(one.refusals),
-                "why": one.why,
+                "candidate": failure.candidate,
+                "times": failure.times,
+                "terms": list(failure.terms),
+                "line": _at(failure.first),
+                "time": failure.first.clock,
+                "votes": failure.votes,
+                "voters": failure.voters or None,
+                "needed": failure.needed or None,
+                "others": dict(failure.refusals),
+                "why": failure.why,
             }
-            for one in found.failures
+            for failure in report.failures
         ],
         "broken rules": [
-            {"rule": one.rule, "reason": one.words, "lines": _lines_as_dicts(one.lines)} for one in found.breaches
+            {"rule": b.rule, "reason": b.words, "lines": _lines_as_dicts(b.lines)} for b in report.breaches
         ],
-        "notes": _notes(found.logs),
-        "missing": list(found.missing),
-        "nodes": {str(name): str(node) for name, node in found.names.nodes.items()},
+        "notes": _notes(report.logs),
+        "missing": list(report.missing),
+        "nodes": {str(name): str(node) for name, node in report.names.nodes.items()},
         "steps": [
             {"step": name, "lines": [] if event is None else [f"{line.file}:{line.number}" for line in event.lines]}
-            for name, event in zip(found.trace.names, found.told, strict=True)
+            for name, event in zip(report.trace.names, report.told, strict=True)
         ],
         "unexplained": [
-            {"lines": _lines_as_dicts(one.lines[-1:]), "waits": False, "reason": one.words, "possible": []}
-            for one in found.breaches
+            {"lines": _lines_as_dicts(breach.lines[-1:]), "waits": False, "reason": breach.words, "possible": []}
+            for breach in report.breaches
         ]
         or [
             {
-                "lines": _lines_as_dicts(one.event.lines),
-                "waits": one.obstacle.waits,
-                "reason": one.obstacle.reason,
-                "possible": one.possible,
+                "lines": _lines_as_dicts(stuck.event.lines),
+                "waits": stuck.obstacle.waits,
+                "reason": stuck.obstacle.reason,
+                "possible": stuck.possible,
             }
-            for one in found.stuck
+            for stuck in report.stuck
         ],
     }

@@ -1,4 +1,4 @@
-"""What has changed since the command was given the last time, for whoever watches: verdicts and sizes."""
+"""Reports, for ``--watch``, which verdicts and state counts have changed since the previous check."""
 
 from __future__ import annotations
 
@@ -10,60 +10,56 @@ from conclave.base.numerals import grouped
 from conclave.runs.verdict import Run
 
 OPTION = "--last"
-"""Names the file in which one command leaves its findings for the next."""
+"""Names the file in which each check leaves its summary for the next."""
 
 SIZE = "states"
 
 _MOST = 5
-"""So many lines at most."""
 
 Findings = dict[str, dict[str, str]]
-"""By configuration, then by property or size."""
+"""Texts by configuration, then by property or ``STATES_KEY``."""
 
 
-def findings_of(run: Run) -> dict[str, str]:
-    """What is told of a run where it changes."""
-    found = {
+def findings_of(result: Run) -> dict[str, str]:
+    summary = {
         verdict.property: verdict.outcome.value + (f" in {len(verdict.trace)} steps" if verdict.trace else "")
-        for verdict in run.verdicts
+        for verdict in result.verdicts
     }
-    return found if run.figures is None else {**found, SIZE: grouped(run.figures.states)}
+    return summary if result.figures is None else {**summary, SIZE: grouped(result.figures.states)}
 
 
 class Last:
-    """The findings of the last time, in the file that ``--last`` names; none where nobody watches."""
+    """The summaries in the file that ``--last`` names. Without ``--watch`` there are none."""
 
     def __init__(self, file: str | None) -> None:
         self._path = None if file is None else Path(file)
-        is_there = self._path is not None and self._path.exists()
-        self._before: Findings = json.loads(self._path.read_text("utf-8")) if self._path and is_there else {}
+        exists = self._path is not None and self._path.exists()
+        self._before: Findings = json.loads(self._path.read_text("utf-8")) if self._path and exists else {}
 
     @property
     def is_known(self) -> bool:
-        """Whether there are any to compare with."""
         return bool(self._before)
 
-    def tell_changes(self, now: Findings) -> None:
-        """Print what has changed since, and leave the new findings for the next time."""
+    def tell_changes(self, current: Findings) -> None:
+        """Print the changes, and save ``current`` for the next check."""
         if self._path is not None:
-            self._path.write_text(json.dumps({**self._before, **now}), "utf-8")
-        if self.is_known and now:
-            lines = [f"changed: {line}" for line in _changes(self._before, now)]
+            self._path.write_text(json.dumps({**self._before, **current}), "utf-8")
+        if self.is_known and current:
+            lines = [f"changed: {line}" for line in _changes(self._before, current)]
             more = [f"and {len(lines) - _MOST} more"] if len(lines) > _MOST else []
             print("\n".join(lines[:_MOST] + more) or "nothing has changed", flush=True)
 
 
-def _changes(before: Findings, now: Findings) -> Iterator[str]:
-    """A line for each configuration that has changed."""
-    for name, found in now.items():
+def _changes(before: Findings, current: Findings) -> Iterator[str]:
+    for name, new in current.items():
         old = dict(before.get(name, {}))
-        sizes = old.pop(SIZE, "none"), found.get(SIZE, "none")
-        words: dict[str, list[str]] = {}
-        for what in dict.fromkeys([*old, *found]):
-            if what != SIZE and old.get(what) != found.get(what):
-                outcome, _, length = found.get(what, "not asked").partition(" in ")
-                words.setdefault(outcome, []).append(f"{what} ({length})" if length else what)
-        told = [f"{outcome} now: {', '.join(names)}" for outcome, names in words.items()]
-        told += [f"{SIZE}: {' → '.join(sizes)}"] if sizes[0] != sizes[1] else []
-        if told:
-            yield "; ".join(told) if len(now) == 1 else f"{name}: {'; '.join(told)}"
+        sizes = old.pop(SIZE, "none"), new.get(SIZE, "none")
+        by_outcome: dict[str, list[str]] = {}
+        for key in dict.fromkeys([*old, *new]):
+            if key != SIZE and old.get(key) != new.get(key):
+                outcome, _, length = new.get(key, "not asked").partition(" in ")
+                by_outcome.setdefault(outcome, []).append(f"{key} ({length})" if length else key)
+        parts = [f"{outcome} now: {', '.join(names)}" for outcome, names in by_outcome.items()]
+        parts += [f"{SIZE}: {' → '.join(sizes)}"] if sizes[0] != sizes[1] else []
+        if parts:
+            yield "; ".join(parts) if len(current) == 1 else f"{name}: {'; '.join(parts)}"

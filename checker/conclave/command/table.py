@@ -1,4 +1,4 @@
-"""What ``conclave check`` prints: a line for each configuration and each comparison, expected beside found."""
+"""The output of ``conclave check``: one line per configuration and per comparison, with any differences."""
 
 from __future__ import annotations
 
@@ -21,29 +21,28 @@ _SIGNS = {"less": "<", "equal": "=", "more": ">", "unknown": "?"}
 
 
 class Table:
-    """Prints rows as they come, under a heading for each suite. records: whether what is found is recorded."""
+    """Prints results as they arrive, under a heading for each suite. ``is_recording`` reflects ``--record``."""
 
-    def __init__(self, configurations: Sequence[Configuration], records: bool = False) -> None:
-        self._records = records
-        self._width = max(len(one.name) for one in configurations)
+    def __init__(self, configurations: Sequence[Configuration], is_recording: bool = False) -> None:
+        self._records = is_recording
+        self._width = max(len(config.name) for config in configurations)
         self._suite: Path | None = None
         self._warned: set[ModelWarning] = set()
 
     def row(self, checked: Checked) -> None:
-        """Print one configuration."""
-        one = checked.configuration
-        if one.suite != self._suite:
-            self._suite = one.suite
-            print(f"\n{one.suite.stem}")
+        config = checked.configuration
+        if config.suite != self._suite:
+            self._suite = config.suite
+            print(f"\n{config.suite.stem}")
         sign = paint("ok  ", Outcome.HOLDS) if checked.as_expected else paint("FAIL", Outcome.VIOLATED)
         is_new = not checked.as_expected and not self._fails(checked)
         sign = paint("new ", Outcome.UNKNOWN) if is_new else sign
-        print(f"  {sign} {one.name:<{self._width}}  {_found(checked)}", flush=True)
-        for difference in () if is_new else checked.differences:  # what is recorded is listed at the end
+        print(f"  {sign} {config.name:<{self._width}}  {_found(checked)}", flush=True)
+        for difference in () if is_new else checked.differences:  # recorded changes are listed at the end
             print(f"       {paint('differs', Outcome.VIOLATED)}: {difference}")
         for warning in checked.warnings:
-            again = ModelWarning(warning.kind, "as above", "", warning.position)
-            print(warning_text(again if warning.position and warning in self._warned else warning, 7))
+            repeat = ModelWarning(warning.kind, "as above", "", warning.position)
+            print(warning_text(repeat if warning.position and warning in self._warned else warning, 7))
             self._warned.add(warning)
         if checked.mistake:
             print(indent(checked.mistake, " " * 7))
@@ -55,88 +54,87 @@ class Table:
             return not is_recorded(checked)
         return not checked.as_expected
 
-    def end(self, found: Sequence[Checked], left_out: int, seconds: float) -> None:
-        """Print what it came to, and what to do about it."""
-        different = list(filter(self._fails, found))
-        states = sum(one.run.figures.states for one in found if one.run is not None and one.run.figures)
-        verdicts = [verdict for one in found if one.run is not None for verdict in one.run.verdicts]
+    def end(self, results: Sequence[Checked], skipped: int, seconds: float) -> None:
+        """Print the totals, the failures, and what to do about them."""
+        failed = list(filter(self._fails, results))
+        states = sum(r.run.figures.states for r in results if r.run is not None and r.run.figures)
+        verdicts = [verdict for r in results if r.run is not None for verdict in r.run.verdicts]
         refuted = sum(verdict.outcome is Outcome.VIOLATED for verdict in verdicts)
-        before = sum(one.is_as_before for one in found)
-        known = f" ({before} as before)" if before else ""
+        cached = sum(r.is_as_before for r in results)
+        suffix = f" ({cached} as before)" if cached else ""
         print(
-            f"\n{plural(len(found), 'configuration')}{known}, "
+            f"\n{plural(len(results), 'configuration')}{suffix}, "
             f"{len(verdicts)} verdicts ({refuted} refutations), {grouped(states)} states, {seconds:.1f} s"
         )
-        if left_out:
-            print(f"large configurations skipped: {left_out}; add --large to check them")
-        warnings = distinct(warning for one in found for warning in one.warnings)
+        if skipped:
+            print(f"large configurations skipped: {skipped}; add --large to check them")
+        warnings = distinct(warning for r in results for warning in r.warnings)
         if warnings:
             print(paint(plural(len(warnings), "warning"), Outcome.UNKNOWN))
             for warning in warnings:
                 if warning not in self._warned:  # --watch leaves out the rows that have not changed
                     print(warning_text(warning))
-        if different:
-            print(paint(f"{len(different)} not as expected", Outcome.VIOLATED))
-            for one in different:
-                print(f"  {one.configuration.suite.stem}: {one.configuration.name}")
-                if one.run is not None:
-                    print(f"      conclave run {one.run.title}")
-            complete = {one.configuration.suite for one in different if _can_be_recorded(one)}
-            own = [shlex.quote(str(suite)) for suite in sorted(complete - {*suite_files()})]
-            for correction in dict.fromkeys(each for one in different for each in one.corrections):
+        if failed:
+            print(paint(f"{len(failed)} not as expected", Outcome.VIOLATED))
+            for result in failed:
+                print(f"  {result.configuration.suite.stem}: {result.configuration.name}")
+                if result.run is not None:
+                    print(f"      conclave run {result.run.title}")
+            complete = {r.configuration.suite for r in failed if _can_be_recorded(r)}
+            paths = [shlex.quote(str(suite)) for suite in sorted(complete - {*suite_files()})]
+            for correction in dict.fromkeys(fix for r in failed for fix in r.corrections):
                 print(fill(f"note: {correction}", 120, subsequent_indent="  "))
-            if own and not self._records:
-                print(f"If the new results are right, record them: conclave check {' '.join(own)} --record")
-        elif all(one.as_expected for one in found):
+            if paths and not self._records:
+                print(f"If the new results are right, record them: conclave check {' '.join(paths)} --record")
+        elif all(r.as_expected for r in results):
             print(paint("all as expected", Outcome.HOLDS))
 
 
 def _can_be_recorded(checked: Checked) -> bool:
-    """Whether ``--record`` changes what is expected; a reason for a violation is up to the author."""
+    """Return whether ``--record`` would change an expectation. It cannot supply the reason for a violation."""
     is_new = any(difference.expected != A_REASON for difference in checked.differences)
     return is_new and checked.run is not None and checked.run.figures is not None
 
 
 def _found(checked: Checked) -> str:
-    run = checked.run
-    if run is None:
+    result = checked.run
+    if result is None:
         return "not checked"
     size = ""
-    if run.figures is not None:
-        noun = "state " if run.figures.states == 1 else "states"
-        took = "as before" if checked.is_as_before else f"{run.figures.total:.2f} s"
-        size = f"{grouped(run.figures.states):>11} {noun} {took:>9}  "
-    return size + _verdicts(checked, run)
+    if result.figures is not None:
+        noun = "state " if result.figures.states == 1 else "states"
+        took = "as before" if checked.is_as_before else f"{result.figures.total:.2f} s"
+        size = f"{grouped(result.figures.states):>11} {noun} {took:>9}  "
+    return size + _verdicts(checked, result)
 
 
-def _verdicts(checked: Checked, run: Run) -> str:
-    """How many properties hold, the refuted ones that were expected with their lengths, and all else by name."""
-    holding = [verdict for verdict in run.verdicts if verdict.outcome is Outcome.HOLDS]
-    others = [verdict for verdict in run.verdicts if verdict.outcome is not Outcome.HOLDS]
-    expected = [one for one in others if checked.configuration.expected(one.property) is one.outcome]
-    words = [f"{paint(Outcome.HOLDS.sign, Outcome.HOLDS)} {len(holding)}"] if holding else []
+def _verdicts(checked: Checked, result: Run) -> str:
+    """Count the properties that hold, list expected violations with their lengths, and name all others."""
+    holding = [verdict for verdict in result.verdicts if verdict.outcome is Outcome.HOLDS]
+    failing = [verdict for verdict in result.verdicts if verdict.outcome is not Outcome.HOLDS]
+    expected = [v for v in failing if checked.configuration.expected(v.property) is v.outcome]
+    parts = [f"{paint(Outcome.HOLDS.sign, Outcome.HOLDS)} {len(holding)}"] if holding else []
     if expected:
-        names = ", ".join(f"{one.property}{'' if one.trace is None else f' {len(one.trace)}'}" for one in expected)
-        words.append(f"{paint(expected[0].outcome.sign, expected[0].outcome)} as expected: {names}")
-    for one in others:
-        if one not in expected:
-            words.append(f"{paint(f'{one.outcome.sign} {one.property} {one.outcome.value}', one.outcome)}")
-    return "  ".join(words)
+        names = ", ".join(f"{v.property}{'' if v.trace is None else f' {len(v.trace)}'}" for v in expected)
+        parts.append(f"{paint(expected[0].outcome.sign, expected[0].outcome)} as expected: {names}")
+    for v in failing:
+        if v not in expected:
+            parts.append(f"{paint(f'{v.outcome.sign} {v.property} {v.outcome.value}', v.outcome)}")
+    return "  ".join(parts)
 
 
-def show_comparisons(found: Sequence[Compared]) -> None:
-    """Print a line for each comparison: what stands on either side, and whether that was expected."""
-    if not found:
+def show_comparisons(results: Sequence[Compared]) -> None:
+    if not results:
         return
     print("\ncomparisons")
-    width = max(len(one.comparison.name) for one in found)
-    for one in found:
-        comparison = one.comparison
-        sign = paint("ok ", Outcome.HOLDS) if one.as_expected else paint("NO ", Outcome.VIOLATED)
-        sides = f"{_shown(one.left)} {_SIGNS[one.found]} {_shown(one.right)}"
+    width = max(len(result.comparison.name) for result in results)
+    for result in results:
+        comparison = result.comparison
+        sign = paint("ok ", Outcome.HOLDS) if result.as_expected else paint("NO ", Outcome.VIOLATED)
+        sides = f"{_shown(result.left)} {_SIGNS[result.found]} {_shown(result.right)}"
         print(f"  {sign} {comparison.name:<{width}}  {sides} ({comparison.of} of {comparison.what})")
-        if not one.as_expected:
-            print(f"       {paint('differs', Outcome.VIOLATED)}: expected {comparison.expect}, found {one.found}")
+        if not result.as_expected:
+            print(f"       {paint('differs', Outcome.VIOLATED)}: expected {comparison.expect}, found {result.found}")
             print(f"       {comparison.left}\n       {comparison.right}")
 
 
@@ -144,16 +142,19 @@ def _shown(value: int | str | None) -> str:
     return "not counted" if value is None else str(value)
 
 
-def comparison_as_dict(one: Compared) -> dict[str, Any]:
-    """A comparison for machines."""
-    comparison = one.comparison
+def comparison_as_dict(pair: Compared) -> dict[str, Any]:
+    comparison = pair.comparison
     return {
         "comparison": comparison.name,
-        "left": {"suite": comparison.left.suite, "configuration": comparison.left.configuration, "value": one.left},
-        "right": {"suite": comparison.right.suite, "configuration": comparison.right.configuration, "value": one.right},
+        "left": {"suite": comparison.left.suite, "configuration": comparison.left.configuration, "value": pair.left},
+        "right": {
+            "suite": comparison.right.suite,
+            "configuration": comparison.right.configuration,
+            "value": pair.right,
+        },
         "what": comparison.what,
         "of": comparison.of,
         "expect": comparison.expect,
-        "found": one.found,
-        "as_expected": one.as_expected,
+        "found": pair.found,
+        "as_expected": pair.as_expected,
     }

@@ -1,4 +1,4 @@
-"""The terminal that the command prints on, if it is one: its width, and the colors of outcomes."""
+"""Terminal size, line wrapping and colors."""
 
 from __future__ import annotations
 
@@ -13,17 +13,16 @@ _CODES = {Outcome.HOLDS: "32", Outcome.VIOLATED: "31", Outcome.UNKNOWN: "33", Ou
 
 
 def terminal_width() -> int | None:
-    """Columns of the terminal; None where there is none."""
     return shutil.get_terminal_size().columns if sys.stdout.isatty() else None
 
 
 def fits_terminal(text: str) -> bool:
-    """Whether the text can be seen at once, with a line for the prompt; true where there is no terminal."""
+    """Return whether ``text`` and a prompt fit on the screen. Always true without a terminal."""
     return not sys.stdout.isatty() or text.count("\n") + 2 <= shutil.get_terminal_size().lines
 
 
 def filled(text: str, start: str = "", hang: int = 2) -> str:
-    """The text after ``start``, broken between words where the terminal ends; ``hang``: how far other lines go in."""
+    """Wrap ``start + text`` to the terminal's width, indenting continuation lines by ``hang``."""
     width = terminal_width()
     if width is None:
         return start + text
@@ -34,7 +33,7 @@ def filled(text: str, start: str = "", hang: int = 2) -> str:
 
 
 def paint(text: str, outcome: Outcome) -> str:
-    """The text in the color of an outcome; as it is where the output is no terminal with colors, or NO_COLOR is set."""
+    """Color ``text`` by outcome, unless the output does not support colors or ``NO_COLOR`` is set."""
     if not sys.stdout.isatty() or os.environ.get("NO_COLOR") or os.environ.get("TERM") == "dumb":
         return text
     return f"\x1b[{_CODES[outcome]}m{text}\x1b[0m"

@@ -1,4 +1,4 @@
-"""``conclave verify-certificate FILE``: check the proof in a certificate against the model that it is about."""
+"""``conclave verify-certificate FILE``: check the proof in a certificate against its model."""
 
 from __future__ import annotations
 
@@ -10,7 +10,6 @@ from conclave.command.common import DIFFERENT, EXPECTED
 
 
 def add_to(commands: Any) -> None:
-    """Declare the subcommand."""
     command = commands.add_parser(
         "verify-certificate",
         help="check the proof in a certificate",
@@ -27,11 +26,10 @@ def add_to(commands: Any) -> None:
     command.set_defaults(action=run)
 
 
-def run(chosen: argparse.Namespace) -> int:
-    """Do it; the exit status."""
+def run(args: argparse.Namespace) -> int:
     from conclave.checking.verify_certificate import check_certificate
 
-    origin, found = check_certificate(Path(chosen.file), chosen.model, chosen.seconds)
-    print(" ".join([chosen.model or origin.model, *origin.parameters]) + f": {origin.property}")
-    print(f"  {'✓ accepted' if found.accepted else '✗ refused'}: {found.reason}")
-    return EXPECTED if found.accepted else DIFFERENT
+    origin, result = check_certificate(Path(args.file), args.model, args.seconds)
+    print(" ".join([args.model or origin.model, *origin.parameters]) + f": {origin.property}")
+    print(f"  {'✓ accepted' if result.accepted else '✗ refused'}: {result.reason}")
+    return EXPECTED if result.accepted else DIFFERENT

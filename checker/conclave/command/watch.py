@@ -1,6 +1,6 @@
-"""``--watch``: a command that is given again whenever a file is saved, until Ctrl-C.
+"""``--watch``: reruns a command whenever a file is saved, until Ctrl-C.
 
-Each time it is a process of its own, which loads what the files say now and can be ended at any moment.
+Each rerun is a new process, which loads the current files and can be killed at any time.
 """
 
 from __future__ import annotations
@@ -20,38 +20,36 @@ from conclave.base.errors import UsageError
 from conclave.command.since_last import OPTION
 
 _PAUSE = 0.2
-"""Seconds between two looks at the files."""
 
 _ONCE = ("json", "record", "disk", "checkpoint")
-"""Options that make no sense for what is ended and begun again."""
+"""Options that make no sense for a command that is killed and restarted."""
 
 _Files = dict[Path, tuple[int, int]]
 
 
 def add_watch(command: argparse.ArgumentParser) -> None:
-    """Declare the options."""
     command.add_argument("--watch", action="store_true", help="check again whenever a file is saved, until Ctrl-C")
     command.add_argument(OPTION, help=argparse.SUPPRESS)
 
 
-def watch(chosen: argparse.Namespace, words: Sequence[str]) -> int:
-    """Give the command again and again; the exit status of the last one that came to its end."""
+def watch(args: argparse.Namespace, argv: Sequence[str]) -> int:
+    """Rerun the command on every change. Return the exit status of the last one that finished."""
     for option in _ONCE:
-        if getattr(chosen, option, None):
+        if getattr(args, option, None):
             raise UsageError(f"--{option} and --watch do not go together: leave one of them out")
     if hasattr(signal, "SIGHUP"):
-        signal.signal(signal.SIGHUP, signal.default_int_handler)  # the terminal is gone, and nobody sees the next one
-    suites, status = _suites(chosen), 0
+        signal.signal(signal.SIGHUP, signal.default_int_handler)  # stop when the terminal closes
+    suites, status = _suites(args), 0
     with tempfile.TemporaryDirectory() as folder:
-        once = [word for word in words if word != "--watch"]
-        command = [sys.executable, "-P", "-m", "conclave", *once, f"{OPTION}={folder}/last.json"]
+        child_argv = [arg for arg in argv if arg != "--watch"]
+        command = [sys.executable, "-P", "-m", "conclave", *child_argv, f"{OPTION}={folder}/last.json"]
         try:
             while True:
-                places = list(_places(chosen, suites))
-                before = _files(places)
+                roots = list(_places(args, suites))
+                before = _files(roots)
                 child = subprocess.Popen(command, stdin=subprocess.DEVNULL, start_new_session=True)
                 try:
-                    saved = _next_saved(places, before, child)
+                    saved = _next_saved(roots, before, child)
                 finally:
                     status = _ended(child, status)
                 print(f"\n{saved} was saved", flush=True)
@@ -60,62 +58,61 @@ def watch(chosen: argparse.Namespace, words: Sequence[str]) -> int:
             return status
 
 
-def _next_saved(places: Sequence[Path], before: _Files, child: subprocess.Popen[bytes]) -> str:
-    """The name of the next file that is saved, made or removed."""
-    is_told = False
+def _next_saved(roots: Sequence[Path], before: _Files, child: subprocess.Popen[bytes]) -> str:
+    """Wait until a file is saved, created or removed, and return its name."""
+    is_announced = False
     while True:
-        now = _files(places)
+        now = _files(roots)
         changed = [path for path in {**before, **now} if before.get(path) != now.get(path)]
         if changed:
             return changed[0].name
-        if not is_told and child.poll() is not None:
-            is_told = True
-            why = "it was killed, by the system if memory was short; " if child.returncode < 0 else ""
-            print(f"\n{why}waiting for a file to be saved; Ctrl-C ends it", file=sys.stderr, flush=True)
+        if not is_announced and child.poll() is not None:
+            is_announced = True
+            cause = "it was killed, by the system if memory was short; " if child.returncode < 0 else ""
+            print(f"\n{cause}waiting for a file to be saved; Ctrl-C ends it", file=sys.stderr, flush=True)
         time.sleep(_PAUSE)
 
 
-def _ended(child: subprocess.Popen[bytes], before: int) -> int:
-    """End a process with all that it has started; its exit status, or that before it if it was not done."""
+def _ended(child: subprocess.Popen[bytes], fallback: int) -> int:
+    """Kill the child's process group if it still runs. Return its exit status, or ``fallback`` if it was killed."""
     if child.poll() is None:
         os.killpg(child.pid, signal.SIGKILL)
         child.wait()
-        return before
-    return child.returncode if child.returncode >= 0 else before
+        return fallback
+    return child.returncode if child.returncode >= 0 else fallback
 
 
-def _files(places: Sequence[Path]) -> _Files:
-    """The files that these, which are named, may depend on, as they are now."""
-    found: _Files = {}
-    for path in {path for place in places for path in _beside(place)}:
+def _files(roots: Sequence[Path]) -> _Files:
+    """Return the modification time and size of each file on which ``roots`` may depend."""
+    snapshot: _Files = {}
+    for path in {path for root in roots for path in _beside(root)}:
         try:
             status = path.stat()
-        except OSError:  # it is just being replaced
+        except OSError:  # it is being replaced right now
             continue
-        found[path] = status.st_mtime_ns, status.st_size
-    return found
+        snapshot[path] = status.st_mtime_ns, status.st_size
+    return snapshot
 
 
-def _suites(chosen: argparse.Namespace) -> list[Path]:
+def _suites(args: argparse.Namespace) -> list[Path]:
     from conclave.checking.suites.suite import find_suite, suite_files
 
-    return [] if hasattr(chosen, "model") else [find_suite(name) for name in chosen.suites] or suite_files()
+    return [] if hasattr(args, "model") else [find_suite(name) for name in args.suites] or suite_files()
 
 
-def _places(chosen: argparse.Namespace, suites: Sequence[Path]) -> Iterator[Path]:
-    """The files that are named: models and suites."""
+def _places(args: argparse.Namespace, suites: Sequence[Path]) -> Iterator[Path]:
     from conclave.checking.suites.suite import read_suite
 
     yield from suites
     if not suites:
-        yield _file_of(chosen.model)
+        yield _file_of(args.model)
     for suite in suites:
-        with suppress(UsageError):  # told by the command
+        with suppress(UsageError):  # the child reports it
             yield _file_of(read_suite(suite).model)
 
 
 def _file_of(model: str) -> Path:
-    """The file that a model is in; for a shipped one, any beside it."""
+    """Return the file of a model. For a shipped model, any file in its folder will do."""
     from conclave import models
 
     path = Path(model if model.endswith(".py") else model.rpartition(":")[0])
@@ -123,7 +120,7 @@ def _file_of(model: str) -> Path:
 
 
 def _beside(file: Path) -> Iterator[Path]:
-    """A file with all that it may name or import from beside it."""
+    """Yield ``file`` and the nearby suites and modules that it may name or import."""
     from conclave.checking.sibling_modules import package_of
 
     folders = {file.parent} if _is_shipped(file) else {file.parent, package_of(file.resolve())[1]}

@@ -1,4 +1,4 @@
-"""Options that write reports beside what is printed, and the writing: whole files, or none."""
+"""The options that request report files, and atomic writing of those files."""
 
 from __future__ import annotations
 
@@ -18,72 +18,69 @@ if TYPE_CHECKING:
     from conclave.reports.suite_rows import SuiteRow
 
 
-def add_outputs(command: argparse.ArgumentParser, what: str) -> None:
-    """Declare an option for each output format. what: ``of_run`` or ``of_suites``, what there is to be written of."""
+def add_outputs(command: argparse.ArgumentParser, kind: str) -> None:
+    """Add an option for each output format that supports ``kind``, which is ``"of_run"`` or ``"of_suites"``."""
     for output in outputs():
-        if getattr(output, what) is not None and output.metavar:
+        if getattr(output, kind) is not None and output.metavar:
             command.add_argument(f"--{output.name}", metavar=output.metavar, help=output.help)
-        elif getattr(output, what) is not None:
+        elif getattr(output, kind) is not None:
             command.add_argument(f"--{output.name}", action="store_true", help=output.help)
 
 
-def check_targets(chosen: argparse.Namespace) -> None:
-    """Raise ``UsageError`` for a report that could not be written, before any work is done."""
+def check_targets(args: argparse.Namespace) -> None:
+    """Raise ``UsageError``, before any work is done, if a requested report could not be written."""
     for picture in (output.name for output in outputs() if output.is_picture):
-        if getattr(chosen, picture, None) is not None:
-            check_picture(f"--{picture}", getattr(chosen, picture))
+        if getattr(args, picture, None) is not None:
+            check_picture(f"--{picture}", getattr(args, picture))
     options = [output.name for output in outputs() if output.metavar] + ["certificate", "umb"]
-    named = {option: getattr(chosen, option) for option in options if getattr(chosen, option, None) is not None}
-    for option, name in named.items():
+    targets = {option: getattr(args, option) for option in options if getattr(args, option, None) is not None}
+    for option, name in targets.items():
         path = Path(name)
         if path.is_dir() or not path.parent.is_dir() or not os.access(path if path.exists() else path.parent, os.W_OK):
             remedy = "name a file in a directory that exists, and that you can write to"
             raise UsageError(f"--{option} {name} cannot be written: {remedy}")
         if path.suffix in (".py", ".toml"):
             raise UsageError(f"--{option} {name} would take the place of a model or a suite: give it another ending")
-        if list(map(str, named.values())).count(str(name)) > 1:
+        if list(map(str, targets.values())).count(str(name)) > 1:
             raise UsageError(f"--{option} {name}: another report goes there too: name a file for each")
 
 
-def write_run(chosen: argparse.Namespace, run: Run) -> None:
-    """Write what was asked for about one run."""
+def write_run(args: argparse.Namespace, result: Run) -> None:
     for output in outputs():
-        if output.of_run is not None and getattr(chosen, output.name):
-            _write(output, chosen, output.of_run(run))
+        if output.of_run is not None and getattr(args, output.name):
+            _write(output, args, output.of_run(result))
 
 
-def write_suites(chosen: argparse.Namespace, found: Sequence[Checked]) -> None:
-    """Write what was asked for about suites."""
-    rows = [row_of(one) for one in found]
+def write_suites(args: argparse.Namespace, results: Sequence[Checked]) -> None:
+    rows = [row_of(checked) for checked in results]
     for output in outputs():
-        if output.of_suites is not None and getattr(chosen, output.name):
-            _write(output, chosen, output.of_suites(rows))
+        if output.of_suites is not None and getattr(args, output.name):
+            _write(output, args, output.of_suites(rows))
 
 
-def _write(output: Output, chosen: argparse.Namespace, text: str | None) -> None:
+def _write(output: Output, args: argparse.Namespace, text: str | None) -> None:
     if not output.metavar:
-        print(text, file=sys.stderr if chosen.json else sys.stdout)
+        print(text, file=sys.stderr if args.json else sys.stdout)
     elif text is None:
-        print(f"conclave: no counterexample to write into {getattr(chosen, output.name)}", file=sys.stderr)
+        print(f"conclave: no counterexample to write into {getattr(args, output.name)}", file=sys.stderr)
     elif output.is_picture:
-        write_picture(getattr(chosen, output.name), text)
+        write_picture(getattr(args, output.name), text)
     else:
-        write_file(getattr(chosen, output.name), text)
+        write_file(getattr(args, output.name), text)
 
 
 def row_of(checked: Checked) -> SuiteRow:
-    """A checked configuration as reports take it."""
     from conclave.reports.suite_rows import SuiteRow
     from conclave.runs.environment import faults_in_words
 
-    configuration, run = checked.configuration, checked.run
-    nodes = [f"n={run.parameters['n']}"] if run is not None and "n" in run.parameters else []
+    configuration, result = checked.configuration, checked.run
+    nodes = [f"n={result.parameters['n']}"] if result is not None and "n" in result.parameters else []
     return SuiteRow(
         configuration.suite.stem,
         configuration.name,
-        "" if run is None else ", ".join([*nodes, faults_in_words(run.model)]),
+        "" if result is None else ", ".join([*nodes, faults_in_words(result.model)]),
         configuration.expect,
-        run,
+        result,
         tuple((difference.what, str(difference)) for difference in checked.differences),
         checked.mistake,
         configuration.because,
@@ -93,7 +90,7 @@ def row_of(checked: Checked) -> SuiteRow:
 
 
 def check_picture(option: str, name: str) -> None:
-    """Raise ``UsageError`` for a picture that could not be written."""
+    """Raise ``UsageError`` if the picture format is unsupported or needs a browser that is missing."""
     from conclave.reports.png import find_browser
 
     if Path(name).suffix not in (".svg", ".png"):
@@ -103,14 +100,14 @@ def check_picture(option: str, name: str) -> None:
 
 
 def write_picture(name: str, svg: str) -> None:
-    """Write a picture as its ending says; raises ``UsageError`` where it cannot be written."""
+    """Write ``svg`` as SVG or PNG, according to the suffix of ``name``."""
     from conclave.reports.png import png_of
 
     write_file(name, png_of(svg, Path(name).parent) if Path(name).suffix == ".png" else svg)
 
 
 def write_file(name: str, text: str | bytes) -> None:
-    """Write a whole file or nothing; raises ``UsageError`` where it cannot be written."""
+    """Write a file atomically. Raise ``UsageError`` if that fails."""
     from conclave.base.replace_file import replace_file
 
     try:

@@ -208,7 +208,7 @@ class AsksMore(Lamp):
         return eventually(self.is_dark)
 
 
-def test_what_temporal_properties_ask_is_seen() -> None:
+def test_temporal_atoms_are_observed() -> None:
     found = compared(Lamp(), StaysOn())
     assert found.only_new is None
     assert found.only_old is not None and found.only_old.last == '"is lit" becomes false'
@@ -221,30 +221,30 @@ def test_another_temporal_property_changes_nothing() -> None:
     assert compared(Lamp(), AsksMore()).is_none
 
 
-def test_where_runs_may_end_is_seen() -> None:
+def test_final_states_are_observed() -> None:
     found = compared(Counter(), MayStop())
     assert found.only_old is None
     assert found.only_new is not None and found.only_new.last == "no step is enabled"
     assert len(found.only_new.trace) == 1
 
 
-def test_variables_are_seen_if_asked_for() -> None:
+def test_variables_are_observed_on_request() -> None:
     assert compared(Counter(), CountsByTwo()).is_none
     found = compared(Counter(), CountsByTwo(), "x")
     assert found.only_old is not None and found.only_old.last == "x changes from 0 to 1"
     assert found.only_new is not None and found.only_new.last == "x changes from 0 to 2"
 
 
-def test_a_variable_that_there_is_not() -> None:
+def test_unknown_variable() -> None:
     with pytest.raises(UsageError, match="Counter has no variable y; what may be seen: messages, properties, x"):
         compared(Counter(), Counter(), "y")
 
 
-def test_a_model_error_is_told() -> None:
+def test_a_model_error_is_reported() -> None:
     assert "new has a model error" in compared(Counter(), CountsTooFar()).unknown
 
 
-def test_an_invariant_that_cannot_be_told() -> None:
+def test_an_invariant_that_cannot_be_evaluated() -> None:
     assert "cannot be told whether small" in compared(Counter(), CannotTell()).unknown
 
 

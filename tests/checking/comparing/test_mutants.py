@@ -62,7 +62,7 @@ def counter(tmp_path: Path) -> type[Model]:
     return find_model(str(file))
 
 
-def test_mistakes_are_made_in_what_steps_do(counter: type[Model]) -> None:
+def test_only_rules_are_mutated(counter: type[Model]) -> None:
     found = [(one.position.line, one.kind, one.lines[1]) for one in mutants_of(counter)]
     assert found == [
         (15, "a guard is dropped", "pass"),
@@ -93,7 +93,7 @@ def test_a_mutant_is_a_model_of_its_own(counter: type[Model]) -> None:
         assert model.x == expected  # type: ignore[attr-defined]
 
 
-def test_what_a_crash_costs_is_changed_and_what_properties_ask_is_not() -> None:
+def test_crash_effects_are_mutated_but_properties_are_not() -> None:
     lines = Path(mutants_of(Bully)[0].file).read_text().splitlines()
     changed = {one.position.line for one in mutants_of(Bully)}
     functions = {

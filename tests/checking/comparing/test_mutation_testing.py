@@ -46,7 +46,7 @@ def test_an_environment_that_the_suite_has_forgotten() -> None:
     assert fate_of(silent, "chang-roberts", [usual], 0.0).end is End.LEFT_OUT
 
 
-def test_what_differs_only_where_nobody_looks_is_the_same() -> None:
+def test_an_unobservable_mutant_is_equivalent() -> None:
     def of(kind: type[ChangRoberts], **given: int) -> str:
         return fingerprint(Request(kind(n=2, **given), threads=1))
 
@@ -56,5 +56,5 @@ def test_what_differs_only_where_nobody_looks_is_the_same() -> None:
     assert of(ChangRoberts, announcement=True) != of(TellsOneOnly, announcement=True)
 
 
-def test_too_many_states_have_none() -> None:
+def test_too_many_states_have_no_fingerprint() -> None:
     assert [fingerprint(Request(ChangRoberts(n=5), memory=kilobytes << 10)) for kilobytes in (300, 3000)] == ["", ""]

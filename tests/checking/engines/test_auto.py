@@ -119,7 +119,7 @@ def test_the_explorer_chooses_among_the_shortest_counterexamples_in_peace() -> N
     assert run.verdict("uniqueness").reason == "goes on"
 
 
-def test_who_asks_for_more_gets_the_explorer_alone(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_options_select_the_explorer_alone(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(auto, "Companion", None)
     monkeypatch.setattr(auto, "has_room", lambda: True)
     for more in ({"options": {"exhaustive": True}}, {"has_company": True}, {"threads": 1}, {"memory": MEMORY}):
@@ -155,7 +155,7 @@ class Late(Patient):
             time.sleep(0.01)
 
 
-def test_a_violation_is_told_although_the_explorer_is_late(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_violation_is_reported_although_the_explorer_times_out(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(auto, "Companion", says(Outcome.VIOLATED))
     monkeypatch.setattr(auto, "has_room", lambda: True)
     request = Request(Greedy(n=2), memory=MUCH, deadline=Deadline(0.01))
@@ -190,7 +190,7 @@ def test_they_find_violations_too(monkeypatch: pytest.MonkeyPatch) -> None:
         assert run.verdict(name).outcome is Outcome.VIOLATED
 
 
-def test_who_interrupts_is_not_kept_waiting() -> None:
+def test_an_interrupt_returns_promptly() -> None:
     def stop(progress: object) -> None:
         raise KeyboardInterrupt
 
@@ -200,7 +200,7 @@ def test_who_interrupts_is_not_kept_waiting() -> None:
     assert "interrupted" in run.verdict("uniqueness").reason
 
 
-def test_the_explorer_says_when_its_time_runs_out() -> None:
+def test_the_explorer_reports_its_timeout() -> None:
     run = ask(
         Request(
             ChangRoberts(n=7), "model", ["uniqueness"], MEMORY, watcher=lambda _: time.sleep(1), deadline=Deadline(1.0)
@@ -218,7 +218,7 @@ def test_initial_states_are_counted() -> None:
     assert count_initial(ChangRoberts(n=4, identities=(2, 1, 4, 3))) == 1
 
 
-def test_a_violation_is_told_although_that_takes_longer_than_there_is_time(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_violation_is_reported_even_past_the_deadline(monkeypatch: pytest.MonkeyPatch) -> None:
     """On a busy machine, the time limit strikes more than once while the verdicts are put together."""
 
     def slow(exploration: Exploration) -> Run:

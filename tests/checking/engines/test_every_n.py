@@ -14,7 +14,7 @@ from conclave.runs.verdict import Outcome
 from tests.every_n.small_models import Heir, TwoFromFiveOn
 
 
-def test_a_proof_says_how_far_it_goes_and_what_it_rests_on() -> None:
+def test_a_proof_reports_its_scope_and_lemmas() -> None:
     run = ask(Request(Heir(n=5, crashes=2), "heir", ["uniqueness"]), "every-n")
     verdict = run.verdict("uniqueness")
     assert verdict.outcome is Outcome.HOLDS
@@ -24,7 +24,7 @@ def test_a_proof_says_how_far_it_goes_and_what_it_rests_on() -> None:
     assert "n=5 is ignored: the proof is for every n" in run.notes
 
 
-def test_what_is_not_proved_is_unknown_and_never_violated() -> None:
+def test_a_failed_proof_is_unknown_and_never_violated() -> None:
     run = ask(Request(TwoFromFiveOn(n=6), "two", ["uniqueness", "termination"]), "every-n")
     assert run.verdict("uniqueness").outcome is Outcome.UNKNOWN
     assert "step stand may violate uniqueness, and no lemma rules this out" in run.verdict("uniqueness").reason

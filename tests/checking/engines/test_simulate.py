@@ -73,7 +73,7 @@ SHIPPED: Mapping[str, tuple[AnyModel, int]] = {
 
 
 @pytest.mark.parametrize("title", SHIPPED)
-def test_what_is_found_is_there(title: str) -> None:
+def test_reported_violations_are_real(title: str) -> None:
     model, least = SHIPPED[title]
     assert compare(model) >= least
 
@@ -167,7 +167,7 @@ def test_no_runs_and_no_steps() -> None:
     assert run.verdict("uniqueness").reason == "no violation in 1 random run of up to 0 steps"
 
 
-def test_what_cannot_be_is_refused() -> None:
+def test_invalid_options_are_refused() -> None:
     with pytest.raises(UsageError, match="--runs takes a number of at least 0, not -1"):
         simulated(Still(), runs=-1)
     with pytest.raises(UsageError, match="choose fewer --steps"):
@@ -182,7 +182,7 @@ def test_runs_go_on_until_the_time_is_up() -> None:
     assert run.verdict("uniqueness").reason.startswith("no violation in ")
 
 
-def test_a_long_run_ends_in_time_and_tells_what_it_has_seen() -> None:
+def test_a_long_run_ends_in_time_and_reports_its_results() -> None:
     started = time.perf_counter()
     run = simulated(Flipping(), runs=None, steps=10_000_000, deadline=Deadline(1))
     assert time.perf_counter() - started < 2
@@ -190,7 +190,7 @@ def test_a_long_run_ends_in_time_and_tells_what_it_has_seen() -> None:
     assert not run.interrupted
 
 
-def test_who_interrupts_gets_what_is_known() -> None:
+def test_an_interrupt_returns_partial_results() -> None:
     def stop(progress: object) -> None:
         raise KeyboardInterrupt
 
@@ -233,7 +233,7 @@ def test_too_many_initial_states_for_the_others() -> None:
     assert run.verdict("uniqueness").reason == "no violation in 20 random runs of up to 200 steps"
 
 
-def test_violations_are_told_at_once() -> None:
+def test_violations_are_reported_at_once() -> None:
     heard: list[str] = []
     request = Request(Greedy(n=2), "model", memory=MEMORY, tell=lambda one: heard.append(one.property))
     assert set(ask(request, "simulate").violated) == set(heard) != set()
@@ -249,7 +249,7 @@ class Restless(Greedy):
         self.light = not self.light
 
 
-def test_where_only_faults_can_happen_a_model_is_at_rest() -> None:
+def test_a_state_with_only_faults_is_quiescent() -> None:
     assert simulated(Restless(n=2), "agreement").verdict("agreement").outcome is Outcome.VIOLATED
     stuck = simulated(Restless(n=2), "no stuck state", runs=50).verdict("no stuck state")
     assert stuck.reason == "no violation in 50 random runs of up to 200 steps"

@@ -54,7 +54,7 @@ def test_the_same_verdicts_and_lengths(model: Model) -> None:
                 assert not verdict.is_shortest or len(verdict.trace) == len(other.trace)
 
 
-def test_the_scope_says_what_an_answer_rests_on(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_the_scope_names_the_method(monkeypatch: pytest.MonkeyPatch) -> None:
     def scope() -> str:
         run = ask(Request(ChangRoberts(n=3), "chang-roberts", ["uniqueness"], options={"depth": 100}), "bmc")
         assert run.verdict("uniqueness").outcome is Outcome.HOLDS
@@ -68,7 +68,7 @@ def test_the_scope_says_what_an_answer_rests_on(monkeypatch: pytest.MonkeyPatch)
     assert scope().endswith(", by Z3 and a list of 150 states")
 
 
-def test_what_is_not_found_is_unknown_and_says_how_far(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_no_violation_is_unknown_with_the_depth(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(bmc, "FEW", 0)
     run = ask(Request(Greedy(n=3), "greedy", ["uniqueness"], options={"depth": 0}), "bmc")
     verdict = run.verdict("uniqueness")
@@ -77,7 +77,7 @@ def test_what_is_not_found_is_unknown_and_says_how_far(monkeypatch: pytest.Monke
 
 
 @pytest.mark.parametrize("engine", ["induction", "pdr", "bmc", "simulate"])
-def test_what_an_engine_does_not_decide_is_unknown(engine: str) -> None:
+def test_an_unsupported_property_is_unknown(engine: str) -> None:
     run = ask(Request(ChangRoberts(n=2), properties=["no dead end"]), engine)
     assert not run.holds
     assert run.verdict("no dead end").outcome is Outcome.UNKNOWN
@@ -165,7 +165,7 @@ def test_where_every_run_ends_termination_is_proved() -> None:
     assert "no run has more than 2 rounds" in verdict.reason
 
 
-def test_a_lasso_that_is_not_found_is_unknown_and_says_how_far() -> None:
+def test_no_lasso_is_unknown_with_the_depth() -> None:
     run = ask(Request(Randomized(n=2), "model", ["termination"], options={"depth": 2}), "bmc")
     verdict = run.verdict("termination")
     assert verdict.outcome is Outcome.UNKNOWN

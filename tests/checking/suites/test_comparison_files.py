@@ -46,7 +46,7 @@ def found(folder: Path, *sides: str, of: str = "most", expect: str = "less") -> 
     return one
 
 
-def test_what_was_checked_is_compared_with_what_is_recorded(tmp_path: Path) -> None:
+def test_a_checked_side_is_compared_with_a_recorded_one(tmp_path: Path) -> None:
     one = found(tmp_path, "small", "large")
     assert (one.left, one.right, one.found) == (3, 6, "less")
     assert one.as_expected
@@ -55,13 +55,13 @@ def test_what_was_checked_is_compared_with_what_is_recorded(tmp_path: Path) -> N
     assert found(tmp_path, "small", "small", expect="equal").as_expected
 
 
-def test_what_is_found_counts_more_than_what_is_recorded(tmp_path: Path) -> None:
+def test_results_take_precedence_over_records(tmp_path: Path) -> None:
     suite = write(tmp_path, SUITE.replace("[2, 3]", "[2, 9]"))
     (one,) = compared(read_comparisons(comparisons(tmp_path, "small", "large")), check(suite))
     assert (one.left, one.right) == (3, 6)
 
 
-def test_what_is_not_counted_is_unknown(tmp_path: Path) -> None:
+def test_an_uncounted_side_is_unknown(tmp_path: Path) -> None:
     one = found(tmp_path, "not counted", "small")
     assert one.found == "unknown" and not one.as_expected
 
@@ -73,7 +73,7 @@ def test_without_bound_is_more_than_any_number(tmp_path: Path) -> None:
     assert (one.right, one.found) == ("unbounded", "less")
 
 
-def test_nothing_is_compared_of_which_nothing_was_checked(tmp_path: Path) -> None:
+def test_a_comparison_without_a_checked_side_is_skipped(tmp_path: Path) -> None:
     write(tmp_path, SUITE)
     assert compared(read_comparisons(comparisons(tmp_path, "small", "large")), []) == []
 

@@ -65,7 +65,7 @@ def test_mutants(mutant: type[Election]) -> None:
     assert not [*contradictions(run, opinions)]
 
 
-def test_each_engine_is_asked_and_decides_something() -> None:
+def test_each_engine_runs_and_decides_something() -> None:
     run, opinions = cross_checked(ChangRoberts(n=2), 20.0)
     asked = {(opinion.engine, opinion.property) for opinion in opinions}
     states = [one.property for one in run.verdicts if one.property not in ("termination", "no dead end")]
@@ -143,7 +143,7 @@ def test_further_engines_against_each_other() -> None:
     }
 
 
-def test_what_is_unknown_contradicts_nothing() -> None:
+def test_unknown_contradicts_nothing() -> None:
     run = explored(ChangRoberts(n=2))
     given = [opinion("uniqueness", Outcome.UNKNOWN), opinion("validity", Outcome.HOLDS)]
     assert not list(contradictions(run, given))

@@ -55,7 +55,7 @@ def are_as_before(found: list[Checked]) -> list[bool]:
     return [one.is_as_before for one in found]
 
 
-def test_what_is_known_is_the_same_as_what_was_found(tmp_path: Path) -> None:
+def test_a_cached_result_equals_the_original(tmp_path: Path) -> None:
     first, second = check(tmp_path), check(tmp_path)
     assert (are_as_before(first), are_as_before(second)) == ([False, False], [True, True])
     for one, other in zip(first, second, strict=True):
@@ -67,7 +67,7 @@ def test_what_is_known_is_the_same_as_what_was_found(tmp_path: Path) -> None:
             assert str(verdict.trace and [*verdict.trace]) == str(again.trace and [*again.trace])
 
 
-def test_expectations_are_compared_anew(tmp_path: Path) -> None:
+def test_expectations_are_compared_again(tmp_path: Path) -> None:
     check(tmp_path)
     found = check(tmp_path, SUITE.replace("n = 2 }", "n = 2 }\nstates = 15"))
     assert are_as_before(found) == [True, True]
@@ -76,27 +76,27 @@ def test_expectations_are_compared_anew(tmp_path: Path) -> None:
     assert "there is no rule sleep" in misnamed[0].mistake
 
 
-def test_another_question_is_asked(tmp_path: Path) -> None:
+def test_a_different_request_misses(tmp_path: Path) -> None:
     check(tmp_path)
     assert are_as_before(check(tmp_path, SUITE.replace("crashes = 1", "losses = 1"))) == [True, False]
     assert are_as_before(check(tmp_path, SUITE.replace("n = 2 }", "n = 2 }\nbounds = {}"))) == [False, True]
     assert are_as_before(check(tmp_path, plan=replace(PLAN, properties=("uniqueness",)))) == [False, False]
 
 
-def test_another_checker_is_asked(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_different_checker_misses(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     check(tmp_path)
     monkeypatch.setattr(earlier, "_checker", lambda: "another")
     assert are_as_before(check(tmp_path)) == [False, False]
 
 
-def test_what_was_cut_short_is_not_kept(tmp_path: Path, kept: Path) -> None:
+def test_an_incomplete_result_is_not_cached(tmp_path: Path, kept: Path) -> None:
     large = SUITE.replace("n = 2 }", "n = 9, identities = [1, 4, 7, 2, 5, 8, 3, 6, 9] }")
     found = check(tmp_path, large, replace(PLAN, memory=1 << 20))
     assert found[0].run is not None and not (found[0].run.figures and found[0].run.figures.complete)
     assert len(list(kept.iterdir())) == 1
 
 
-def test_damage_is_done_without(tmp_path: Path, kept: Path) -> None:
+def test_a_damaged_entry_is_ignored(tmp_path: Path, kept: Path) -> None:
     check(tmp_path)
     for path in kept.iterdir():
         path.write_bytes(path.read_bytes()[:-1])
@@ -104,7 +104,7 @@ def test_damage_is_done_without(tmp_path: Path, kept: Path) -> None:
     assert are_as_before(check(tmp_path)) == [True, True]
 
 
-def test_there_is_never_too_much(tmp_path: Path, kept: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_the_cache_size_is_limited(tmp_path: Path, kept: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     check(tmp_path)
     size = sum(path.stat().st_size for path in kept.iterdir())
     monkeypatch.setattr(earlier, "MOST", size + 10)
@@ -129,7 +129,7 @@ class Counter(Model):
 """
 
 
-def test_a_change_beside_the_model_is_a_change(tmp_path: Path) -> None:
+def test_editing_a_sibling_module_invalidates_the_entry(tmp_path: Path) -> None:
     """By the command itself, as each of its processes loads a model once."""
     (tmp_path / "counter.py").write_text(MODEL)
     (tmp_path / "suite.toml").write_text('model = "counter.py"\n[[configuration]]\nname = "one"\n')

@@ -128,7 +128,7 @@ def test_mistakes_of_the_author_are_part_of_the_result(tmp_path: Path) -> None:
         ('model = "bully"\n' + '[[configuration]]\nname = "a"\n' * 2, "two configurations are called 'a'"),
     ],
 )
-def test_what_is_no_suite(tmp_path: Path, text: str, words: str) -> None:
+def test_invalid_suites(tmp_path: Path, text: str, words: str) -> None:
     with pytest.raises(UsageError, match=words):
         read_suite(write(tmp_path, text))
 
@@ -172,7 +172,7 @@ def test_recording_keeps_comments_and_order(tmp_path: Path) -> None:
     assert list(tmp_path.iterdir()) == [path]
 
 
-def test_what_says_nothing_may_be_named_for_the_suite_and_for_a_configuration(tmp_path: Path) -> None:
+def test_vacuity_may_be_declared_per_suite_and_per_configuration(tmp_path: Path) -> None:
     text = 'model = "randomized"\nvacuous = ["validity"]\n\n[[configuration]]\nname = "two"\nparameters = { n = 2 }\n'
     checked = check(write(tmp_path, f'{text}vacuous = ["validity"]\n'))
     assert [change for change in changes(checked) if "vacuous" in change] == []
@@ -301,7 +301,7 @@ def test_an_interrupt_ends_the_suite(tmp_path: Path, monkeypatch: pytest.MonkeyP
     assert len(list(check_all(configurations[:1], PLAN, processes=1))) == 1
 
 
-def test_a_new_suite_gets_its_verdicts_and_asks_for_reasons(tmp_path: Path) -> None:
+def test_a_new_suite_gets_its_verdicts_and_requires_reasons(tmp_path: Path) -> None:
     """What nobody has explained goes on failing; all else is as found."""
     text = f'model = "{COIN}:Greedy"\n[[configuration]]\nname = "two"\nparameters = {{ n = 2 }}\n\n# The next.\n\n'
     path = write(tmp_path, text + '[[configuration]]\nname = "one"\nparameters = { n = 1 }\n')
@@ -321,7 +321,7 @@ def test_a_new_suite_gets_its_verdicts_and_asks_for_reasons(tmp_path: Path) -> N
     assert "\n\n# The next.\n\n[[configuration]]\n" in path.read_text()
 
 
-def test_what_holds_again_loses_its_reason_and_its_length(tmp_path: Path) -> None:
+def test_a_fixed_property_loses_its_reason_and_its_length(tmp_path: Path) -> None:
     """In tables of either form; what is of other properties stays."""
     tables = """expect = { uniqueness = "violated" }
 never = ["lose"]
@@ -358,17 +358,17 @@ def test_a_suite_that_has_changed_meanwhile_is_left_alone(tmp_path: Path) -> Non
     assert path.read_text() == changed
 
 
-def test_a_reason_is_of_a_property_that_there_is(tmp_path: Path) -> None:
+def test_a_reason_must_name_an_existing_property(tmp_path: Path) -> None:
     (checked,) = check(write(tmp_path, CHANG_ROBERTS + 'because = { uniquenes = "so" }\n'))
     assert "there is no property uniquenes" in checked.mistake
 
 
-def test_a_rule_that_there_is_not_cannot_be_expected(tmp_path: Path) -> None:
+def test_an_unknown_rule_cannot_be_expected(tmp_path: Path) -> None:
     (checked,) = check(write(tmp_path, CHANG_ROBERTS.replace("n = 3 }", 'n = 3 }\nnever = ["stond"]')))
     assert "there is no rule stond; there are" in checked.mistake
 
 
-def test_what_was_interrupted_is_not_recorded(tmp_path: Path) -> None:
+def test_an_interrupted_check_is_not_recorded(tmp_path: Path) -> None:
     path = write(tmp_path, CHANG_ROBERTS.replace("states = 150", "states = 149"))
     (checked,) = check(path)
     assert changes([checked])
@@ -380,7 +380,7 @@ def test_what_was_interrupted_is_not_recorded(tmp_path: Path) -> None:
 
 
 @pytest.mark.skipif(not sys.platform.startswith("linux"), reason="needs processes that are forked")
-def test_who_is_ended_does_not_go_on() -> None:
+def test_a_terminated_worker_stops() -> None:
     """An engine answers an interrupt with what it knows, and its process would turn to the next configuration."""
     script = (
         "import time\n"
@@ -404,7 +404,7 @@ def test_who_is_ended_does_not_go_on() -> None:
     assert done.stderr.endswith("KeyboardInterrupt\n")
 
 
-def test_what_is_likely_is_recorded_and_compared(tmp_path: Path) -> None:
+def test_probabilities_are_recorded_and_compared(tmp_path: Path) -> None:
     found = write(tmp_path, 'model = "randomized"\n[[configuration]]\nparameters = { n = 2 }\nchances = {}\n')
     record(check(found))
     assert 'chances = {probability = "1", rounds = "2", messages = "4"}' in found.read_text()
@@ -422,7 +422,7 @@ def test_two_that_record_at_once_lose_nothing(tmp_path: Path) -> None:
     assert all(found.configuration.sizes for found in check(path))
 
 
-def test_what_an_editor_saves_meanwhile_stays(tmp_path: Path) -> None:
+def test_concurrent_edits_are_preserved(tmp_path: Path) -> None:
     """Results go to the configuration of the same name, wherever it is by now."""
     path = write(tmp_path, CHANG_ROBERTS.replace("depth = 6\n", ""))
     checked = check(path)
@@ -451,7 +451,7 @@ def test_comments_in_a_list_that_grows_stay(tmp_path: Path) -> None:
     assert '"no_answer",  # nobody is down\n' in path.read_text() and "]  # ask first\n" in path.read_text()
 
 
-def test_a_configuration_may_say_more_than_the_suite_expects(tmp_path: Path) -> None:
+def test_a_configuration_may_extend_the_suites_expectations(tmp_path: Path) -> None:
     """Then the others keep what the suite said of all, also those that were not checked."""
     entries = "".join(f'[[configuration]]\nname = "{n}"\nparameters = {{ n = {n} }}\n' for n in (1, 2, 3))
     path = write(tmp_path, f'model = "chang-roberts"\nvacuous = ["agreement", "validity"] # all\n{entries}')

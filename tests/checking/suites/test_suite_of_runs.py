@@ -36,7 +36,7 @@ def test_temporal_properties_are_expected_to_hold(tmp_path: Path) -> None:
     assert checked.as_expected
 
 
-def test_an_empty_reason_fails_unless_it_is_expected(tmp_path: Path) -> None:
+def test_vacuity_fails_unless_it_is_expected(tmp_path: Path) -> None:
     text = f'model = "{RUNS}:Empty"\n[[configuration]]\nname = "empty"\nexpect = {{ halved = "model error" }}\n'
     (checked,) = check(write(tmp_path, text))
     assert [line.split(":")[0] for line in differences(checked)] == ["answered", "fills"]
@@ -49,7 +49,7 @@ def test_an_empty_reason_fails_unless_it_is_expected(tmp_path: Path) -> None:
     ]
 
 
-def test_a_property_that_is_not_asked_cannot_be_expected(tmp_path: Path) -> None:
+def test_an_unchecked_property_cannot_be_expected(tmp_path: Path) -> None:
     text = f'model = "{RUNS}:Empty"\n[[configuration]]\nname = "empty"\nexpect = {{ only_for_many = "violated" }}\n'
     (checked,) = check(write(tmp_path, text))
     assert "there is no property only for many" in checked.mistake
@@ -64,7 +64,7 @@ def test_bounds_are_compared(tmp_path: Path) -> None:
     assert differences(checked) == ["steps: expected 4 to unbounded, found 4 to 9"]
 
 
-def test_bounds_are_recorded_where_they_are_asked_for(tmp_path: Path) -> None:
+def test_bounds_are_recorded_on_request(tmp_path: Path) -> None:
     path = write(tmp_path, COUNTED.replace("messages = [3, 6], steps = [4, 9]", ""))
     checked = check(path)
     assert checked[0].as_expected
@@ -77,7 +77,7 @@ def test_bounds_are_recorded_where_they_are_asked_for(tmp_path: Path) -> None:
     assert "bounds" not in plain.read_text()
 
 
-def test_what_is_recorded_stands_before_the_comment_of_the_next(tmp_path: Path) -> None:
+def test_recorded_keys_precede_the_comment_of_the_next_table(tmp_path: Path) -> None:
     text = COUNTED.replace("bounds = { messages = [3, 6], steps = [4, 9] }\n", "\n# The next.\n\n")
     path = write(tmp_path, text + '[[configuration]]\nname = "two"\nparameters = { n = 2 }\n')
     record(check(path))
@@ -85,7 +85,7 @@ def test_what_is_recorded_stands_before_the_comment_of_the_next(tmp_path: Path) 
     assert changes(check(path)) == []
 
 
-def test_what_has_no_bound_is_recorded_in_words(tmp_path: Path) -> None:
+def test_an_unbounded_cost_is_recorded_as_text(tmp_path: Path) -> None:
     text = f'model = "{RUNS}:Resend"\n[[configuration]]\nname = "lossy"\nexpect = {{ arrives = "violated" }}\n'
     path = write(tmp_path, text + "bounds = {}\n")
     record(check(path))

@@ -1,7 +1,7 @@
-"""States that behave alike: the coarsest strong bisimulation of two state graphs at once, by signatures.
+"""The coarsest strong bisimulation of two state graphs, by signature-based partition refinement.
 
-States are told apart by what is seen of them, then by the classes that their steps lead to, again and again. Signatures
-are sums of random numbers; what they come to is checked exactly.
+The initial partition groups states by observation. Each round splits the classes by the set of successor classes,
+hashed as a sum of random numbers. The final partition is verified exactly, so a collision cannot go unnoticed.
 """
 
 from __future__ import annotations
@@ -18,9 +18,9 @@ Ints = NDArray[np.int64]
 
 @dataclass(frozen=True)
 class Behavior:
-    """A state graph: the transitions out of state s lead to ``targets[offsets[s]:offsets[s + 1]]``.
+    """A labeled state graph. The successors of state s are ``targets[offsets[s]:offsets[s + 1]]``.
 
-    seen: for each state a number for how it looks from outside.
+    observations: for each state, a number that identifies what is observable in it.
     """
 
     offsets: Ints
@@ -29,14 +29,14 @@ class Behavior:
     seen: Ints
 
 
-def classes_of(one: Behavior, other: Behavior) -> tuple[Ints, Ints]:
-    """For each state of both its class; states of one class can do the same for ever, whichever graph they are of."""
-    states = len(one.seen)
-    seen = np.concatenate((one.seen, other.seen))
-    sources = np.repeat(np.arange(len(seen)), np.concatenate((np.diff(one.offsets), np.diff(other.offsets))))
-    targets = np.concatenate((one.targets.astype(np.int64), other.targets.astype(np.int64) + states))
-    found = _refined(np.unique(seen, return_inverse=True)[1].reshape(-1), sources, targets)
-    return found[:states], found[states:]
+def classes_of(a: Behavior, b: Behavior) -> tuple[Ints, Ints]:
+    """Return the class of each state of ``a`` and of ``b``. States are bisimilar if their classes are equal."""
+    states = len(a.seen)
+    observations = np.concatenate((a.seen, b.seen))
+    sources = np.repeat(np.arange(len(observations)), np.concatenate((np.diff(a.offsets), np.diff(b.offsets))))
+    targets = np.concatenate((a.targets.astype(np.int64), b.targets.astype(np.int64) + states))
+    classes = _refined(np.unique(observations, return_inverse=True)[1].reshape(-1), sources, targets)
+    return classes[:states], classes[states:]
 
 
 def _refined(classes: Ints, sources: Ints, targets: Ints) -> Ints:
@@ -52,31 +52,31 @@ def _refined(classes: Ints, sources: Ints, targets: Ints) -> Ints:
         changes = (np.diff(classes[order]) != 0) | (np.diff(signatures[order]) != 0)
         refined = np.empty_like(classes)
         refined[order] = np.concatenate(([0], np.cumsum(changes)))
-        found = int(refined.max(initial=-1)) + 1
-        if found == count:
+        new_count = int(refined.max(initial=-1)) + 1
+        if new_count == count:
             _confirm(classes, pairs, count)
             return classes
-        classes, count = refined, found
+        classes, count = refined, new_count
 
 
 def _pairs(sources: Ints, classes: Ints, count: int) -> Ints:
-    """Each state with each class that it leads to, once, as one number, in order."""
+    """Return the distinct pairs (state, successor class), sorted and encoded as ``state * count + class``."""
     return distinct(sources * count + classes)
 
 
 def distinct(numbers: Ints) -> Ints:
-    """Each number once, in order; NumPy's own function takes many times as long."""
+    """Equivalent to ``np.unique``, but many times faster."""
     ordered = np.sort(numbers)
     return ordered[np.concatenate(([True], np.diff(ordered) != 0))[: len(ordered)]]
 
 
 def _confirm(classes: Ints, pairs: Ints, count: int) -> None:
-    """Raise ``AssertionError`` unless all states of a class lead to the same classes."""
-    sources, led_to = pairs // count, pairs % count
+    """Assert that all states of a class have the same successor classes."""
+    sources, successors = pairs // count, pairs % count
     first = np.full(count, len(classes), np.int64)
     np.minimum.at(first, classes, np.arange(len(classes)))
-    wanted = np.bincount(sources, minlength=len(classes))
-    alike = wanted == wanted[first[classes]]
-    expected = first[classes[sources]] * count + led_to
-    place = np.minimum(np.searchsorted(pairs, expected), len(pairs) - 1)
-    assert alike.all() and (pairs[place] == expected).all(), "states of one class behave differently"
+    degree = np.bincount(sources, minlength=len(classes))
+    same_degree = degree == degree[first[classes]]
+    expected = first[classes[sources]] * count + successors
+    index = np.minimum(np.searchsorted(pairs, expected), len(pairs) - 1)
+    assert same_degree.all() and (pairs[index] == expected).all(), "states of one class behave differently"

@@ -1,4 +1,4 @@
-"""Two versions of a model side by side: what each can do that the other cannot, as seen from outside."""
+"""The behavioral difference between two versions of a model: observable runs that only one of them has."""
 
 from __future__ import annotations
 
@@ -35,12 +35,12 @@ from conclave.search.exploration import explore
 SEEN = (MESSAGES, PROPERTIES)
 
 Tree = Callable[[], AbstractContextManager[None]]
-"""Enters the tree of files that a version belongs to; see ``Version.entered``."""
+"""Enters the source tree of a version; see ``ModelVersion.entered``."""
 
 
 @dataclass(frozen=True)
 class Parting:
-    """A shortest run that the other version has no match for. last: what its last step makes seen, in words."""
+    """A shortest run that the other version cannot match. ``last`` describes the observable effect of its last step."""
 
     trace: Trace
     last: str
@@ -48,9 +48,10 @@ class Parting:
 
 @dataclass(frozen=True)
 class BehaviorDifference:
-    """What two versions can do. only_old, only_new: what the other cannot do, if there is anything.
+    """The outcome of checking trace inclusion in both directions.
 
-    unknown: why it could not be told; empty if it could.
+    only_old, only_new: a run that only this version has, if there is one.
+    unknown: why the comparison is incomplete, or "".
     """
 
     only_old: Parting | None = None
@@ -59,14 +60,13 @@ class BehaviorDifference:
 
     @property
     def is_none(self) -> bool:
-        """Whether each can do everything that the other can."""
         return self.only_old is None and self.only_new is None and not self.unknown
 
 
 class _Version:
-    """A version with all its states and steps."""
+    """A version with its complete state graph and the observations of each state."""
 
-    def __init__(self, request: Request, shared: set[str], what: Sequence[str], names: Names) -> None:
+    def __init__(self, request: Request, shared: set[str], observed: Sequence[str], table: Names) -> None:
         exploration = explore(request)
         if not exploration.is_complete:
             if exploration.search.error_state >= 0:
@@ -74,20 +74,20 @@ class _Version:
             raise GaveUp(f"{request.name} has too many states for the time and memory given")
         self.runs = RunGraph(exploration)
         graph = self.runs.graph
-        self._columns, self._names = list(columns_of(self.runs, what, names, shared)), names
+        self._columns, self._names = list(columns_of(self.runs, observed, table, shared)), table
         if not has_tables(request.model):
             audit_search(exploration)
         self.behavior = Behavior(
             np.asarray(graph.offsets, np.int64),
             np.asarray(graph.targets, np.int64),
             np.asarray(graph.initial, np.int64),
-            seen_of(graph.states, self._columns, names),
+            seen_of(graph.states, self._columns, table),
         )
-        self._bare = seen_of(graph.states, [one for one in self._columns if one[0] not in (STUCK, QUIET)], names)
-        """What is seen of each state but for whether runs may end there."""
+        self._bare = seen_of(graph.states, [c for c in self._columns if c[0] not in (STUCK, QUIET)], table)
+        """The observation of each state, ignoring whether a run may end there."""
 
-    def parting(self, states: Sequence[int] | None, other: _Version) -> Parting | None:
-        """The run through these states, replayed, if there is one. other: what it is compared with."""
+    def parting(self, states: Sequence[int] | None, counterpart: _Version) -> Parting | None:
+        """Replay the path through ``states``, if any, and describe how it departs from ``other``."""
         if states is None:
             return None
         graph = self.runs.graph
@@ -97,60 +97,59 @@ class _Version:
             edge = start + int(np.flatnonzero(graph.targets[start:end] == target)[0])
             steps.append((int(graph.labels[edge]), int(target)))
         trace = replay(self.runs.exploration.model, *self.runs.run(int(states[0]), tuple(steps)))
-        before = self.looks(states[-2]) if steps else other.looks(int(other.behavior.initial[0]))
+        before = self.looks(states[-2]) if steps else counterpart.looks(int(counterpart.behavior.initial[0]))
         after = self.looks(states[-1])
-        words = told(before, after, self._names)
-        if not after.get(STUCK) and not after.get(QUIET) and self._ends_elsewhere(states, other):
-            words += f"{words and '; '}the run goes on, where it may end in the other version"
-        return Parting(trace, words)
+        text = told(before, after, self._names)
+        if not after.get(STUCK) and not after.get(QUIET) and self._ends_elsewhere(states, counterpart):
+            text += f"{text and '; '}the run goes on, where it may end in the other version"
+        return Parting(trace, text)
 
-    def _ends_elsewhere(self, states: Sequence[int], other: _Version) -> bool:
-        """Whether the same is seen of a run of the other version, which may end there."""
+    def _ends_elsewhere(self, states: Sequence[int], counterpart: _Version) -> bool:
+        """Return whether ``other`` has a run with the same observations, which must then differ in that it may end."""
         wanted = [key for key, _ in groupby(self._bare[states].tolist())]
-        behavior, seen = other.behavior, other._bare
-        sources = np.repeat(np.arange(len(seen)), np.diff(behavior.offsets))
-        there = np.zeros(len(seen), np.bool_)
-        there[behavior.initial] = True
-        for k, look in enumerate(wanted):
+        behavior, observations = counterpart.behavior, counterpart._bare
+        sources = np.repeat(np.arange(len(observations)), np.diff(behavior.offsets))
+        reached = np.zeros(len(observations), np.bool_)
+        reached[behavior.initial] = True
+        for k, observation in enumerate(wanted):
             if k:
-                there[behavior.targets[there[sources]]] = True
-            there &= seen == look
+                reached[behavior.targets[reached[sources]]] = True
+            reached &= observations == observation
             size = -1
-            while size != there.sum():
-                size = there.sum()
-                there[behavior.targets[there[sources]]] = True  # also by steps that are not seen
-                there &= seen == look
-        return bool(there.any())
+            while size != reached.sum():
+                size = reached.sum()
+                reached[behavior.targets[reached[sources]]] = True  # close under unobservable steps
+                reached &= observations == observation
+        return bool(reached.any())
 
     def looks(self, state: int) -> dict[str, int]:
-        """What is seen of a state, by title."""
         return {title: int(values[state]) for title, values in self._columns}
 
 
 def difference(
-    old: Request, new: Request, what: Sequence[str] = SEEN, in_old: Tree = nullcontext, in_new: Tree = nullcontext
+    old: Request, new: Request, observed: Sequence[str] = SEEN, in_old: Tree = nullcontext, in_new: Tree = nullcontext
 ) -> BehaviorDifference:
-    """What each of two versions can do that the other cannot.
+    """Check trace inclusion in both directions between two versions with the same parameters.
 
-    Their parameters should be the same. what: what is seen, see ``observations.py``. Raises ``ModelMistake`` and
-    ``UsageError`` as the explorer does.
+    ``observed`` selects what is compared; see ``observations.py``. Like the explorer, this may raise ``ModelMistake``
+    and ``UsageError``.
     """
-    names = Names()
+    table = Names()
     try:
         with until(old.deadline):
             with in_new():
-                asked_by_new = titles_asked(new.model)
+                new_titles = titles_asked(new.model)
             with in_old():
-                shared = asked_by_new & titles_asked(old.model)
-                one = _Version(old, shared, what, names)
+                shared = new_titles & titles_asked(old.model)
+                before = _Version(old, shared, observed, table)
             with in_new():
-                other = _Version(new, shared, what, names)
-            classes, others = classes_of(one.behavior, other.behavior)
-            only_old = run_of_one_only(one.behavior, other.behavior, classes, others)
-            only_new = run_of_one_only(other.behavior, one.behavior, others, classes)
+                after = _Version(new, shared, observed, table)
+            old_classes, new_classes = classes_of(before.behavior, after.behavior)
+            only_old = run_of_one_only(before.behavior, after.behavior, old_classes, new_classes)
+            only_new = run_of_one_only(after.behavior, before.behavior, new_classes, old_classes)
     except (GaveUp, MemoryError, ModelFault) as problem:
         return BehaviorDifference(unknown=str(problem))
     with in_old():
-        old_run = one.parting(only_old, other)
+        old_run = before.parting(only_old, after)
     with in_new():
-        return BehaviorDifference(old_run, other.parting(only_new, one))
+        return BehaviorDifference(old_run, after.parting(only_new, before))

@@ -1,4 +1,4 @@
-"""Which of a repository's Python files may define a model, found out without running any of them."""
+"""Static analysis that finds the Python files which may define a model, without running them."""
 
 from __future__ import annotations
 
@@ -12,7 +12,11 @@ from pathlib import Path
 
 @dataclass(frozen=True)
 class _Outline:
-    """What a file imports and derives, by the last parts of names. derived: new names, each with what it is made of."""
+    """The imports and definitions of a file. Dotted names are split into their parts.
+
+    derived: each name that the file defines, with the names from which it is built.
+    bases: the base classes of its top-level classes.
+    """
 
     imports: set[str]
     from_conclave: set[str]
@@ -21,9 +25,9 @@ class _Outline:
 
 
 def model_files(files: Iterable[Path]) -> list[Path]:
-    """Those that import Conclave, be it through others, and derive a class from one of its, be it through others.
+    """Return the files that import Conclave and subclass one of its classes, directly or indirectly.
 
-    A file that mentions Conclave and that Python cannot read is among them.
+    Files that mention Conclave but have a syntax error are included.
     """
     texts = {path: path.read_bytes() for path in files}
     outlines: dict[Path, _Outline] = {}
@@ -42,11 +46,11 @@ def model_files(files: Iterable[Path]) -> list[Path]:
             else:
                 continue
             del texts[path]
-    known = {*import_module("conclave").__all__}.union(*(one.from_conclave for one in outlines.values()))
-    derived = [pair for one in outlines.values() for pair in one.derived]
-    while new := {name for name, parts in derived if name not in known and parts & known}:
-        known |= new
-    return sorted([*unreadable, *(path for path, one in outlines.items() if one.bases & known)])
+    model_names = {*import_module("conclave").__all__}.union(*(o.from_conclave for o in outlines.values()))
+    derived = [pair for outline in outlines.values() for pair in outline.derived]
+    while new := {name for name, parts in derived if name not in model_names and parts & model_names}:
+        model_names |= new
+    return sorted([*unreadable, *(path for path, outline in outlines.items() if outline.bases & model_names)])
 
 
 def _outline(text: bytes) -> _Outline | None:
@@ -54,31 +58,30 @@ def _outline(text: bytes) -> _Outline | None:
         tree = ast.parse(text)
     except (SyntaxError, ValueError):
         return None
-    found = _Outline(set(), set(), [], set())
+    outline = _Outline(set(), set(), [], set())
     for node in ast.walk(tree):
         if isinstance(node, ast.Import | ast.ImportFrom):
             module = getattr(node, "module", None) or ""
-            found.imports.update(part for alias in node.names for part in f"{module}.{alias.name}".split("."))
-            found.derived.extend((alias.asname, {alias.name}) for alias in node.names if alias.asname)
+            outline.imports.update(part for alias in node.names for part in f"{module}.{alias.name}".split("."))
+            outline.derived.extend((alias.asname, {alias.name}) for alias in node.names if alias.asname)
             if module.startswith(("conclave.models", "conclave.language")):
-                found.from_conclave.update(alias.name for alias in node.names)
+                outline.from_conclave.update(alias.name for alias in node.names)
             elif isinstance(node, ast.ImportFrom) and not module:  # from . import *
-                found.imports.add("__init__")
+                outline.imports.add("__init__")
         elif isinstance(node, ast.ClassDef):
-            found.derived.append((node.name, _names_in(node.bases)))
+            outline.derived.append((node.name, _names_in(node.bases)))
     for node in _at_top(tree.body):
         if isinstance(node, ast.ClassDef):
-            found.bases.update(_names_in(node.bases))
-        elif isinstance(node, ast.FunctionDef):  # which may make a class
-            classes = [one for one in ast.walk(node) if isinstance(one, ast.ClassDef)]
-            found.derived.append((node.name, {one.name for one in classes}))
+            outline.bases.update(_names_in(node.bases))
+        elif isinstance(node, ast.FunctionDef):  # may be a class factory
+            classes = [child for child in ast.walk(node) if isinstance(child, ast.ClassDef)]
+            outline.derived.append((node.name, {cls.name for cls in classes}))
         elif isinstance(node, ast.Assign):
-            found.derived.extend((name, _names_in([node.value])) for name in _names_in(node.targets))
-    return found
+            outline.derived.extend((name, _names_in([node.value])) for name in _names_in(node.targets))
+    return outline
 
 
 def _at_top(statements: Iterable[ast.AST]) -> Iterable[ast.AST]:
-    """The statements that run when a file is imported, other than those in a class."""
     for node in statements:
         yield node
         if isinstance(node, ast.If | ast.Try | ast.With | ast.ExceptHandler):

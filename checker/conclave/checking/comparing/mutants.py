@@ -1,6 +1,6 @@
-"""Small mistakes in the rules of a model, as authors make them: each changes one place in the text of its file.
+"""Generates mutants of a model. Each mutant imitates a typical mistake by changing one place in the source.
 
-Only what rules do is changed, never what properties ask: a wrong claim would not show whether mistakes are caught.
+Only rules are mutated. Mutating a property would not show whether the properties catch mistakes.
 """
 
 from __future__ import annotations
@@ -21,12 +21,12 @@ from conclave.language.election import Election
 from conclave.language.model import Model
 
 VIEW = (*(name for name, value in vars(Election).items() if callable(value)), "is_alive", "check_parameters")
-"""What properties ask, and what no run does."""
+"""Methods that properties call or that no step runs. They are never mutated."""
 
 
 Place = ast.stmt | ast.expr
 Mistake = tuple[Place, str, str]
-"""The piece of code, what is wrong now, and what stands in its place."""
+"""The syntax node, a description of the mutation, and the replacement text."""
 
 _COMPARISONS: dict[type[ast.cmpop], tuple[tuple[str, ast.cmpop], ...]] = {
     ast.Eq: (("a comparison is turned", ast.NotEq()),),
@@ -45,12 +45,12 @@ _OPPOSITES = {"min": "max", "max": "min", "any": "all", "all": "any"}
 
 
 _BINDING: tuple[type[ast.expr], ...] = (ast.IfExp, ast.BoolOp, ast.Compare, ast.BinOp, ast.UnaryOp)
-"""Operators, from those that bind least."""
+"""Kinds of operators in order of increasing precedence."""
 
 
 @dataclass(frozen=True)
 class Mutant:
-    """A model with a mistake. kind: which, in words. start, end: the bytes of its file that are replaced by text."""
+    """A model in whose file the bytes ``start:end`` are replaced by ``text``. ``kind`` describes the mutation."""
 
     file: Path
     title: str
@@ -61,24 +61,22 @@ class Mutant:
 
     @property
     def position(self) -> Position:
-        """Where the mistake is."""
         before = self.file.read_bytes()[: self.start]
         return Position(str(self.file), before.count(b"\n") + 1, self.start - before.rfind(b"\n"))
 
     @property
     def source(self) -> str:
-        """The whole file with the mistake."""
         source = self.file.read_bytes()
         return (source[: self.start] + self.text.encode() + source[self.end :]).decode()
 
     @property
     def lines(self) -> tuple[str, str]:
-        """The line before and after."""
-        at = self.position.line - 1
-        return self.file.read_text().splitlines()[at].strip(), self.source.splitlines()[at].strip()
+        """The affected line before and after the mutation."""
+        index = self.position.line - 1
+        return self.file.read_text().splitlines()[index].strip(), self.source.splitlines()[index].strip()
 
     def load(self) -> type[Model]:
-        """The class with the mistake; raises whatever the file raises."""
+        """Execute the mutated file and return the model's class. Exceptions of the file propagate."""
         package, home = package_of(self.file)
         name = f"{package}.mutant_{self.start}_{abs(hash(self))}".lstrip(".")
         file = f"<{self.file.name} with a mistake in line {self.position.line}: {name}>"
@@ -87,14 +85,14 @@ class Mutant:
         module.__file__, module.__package__ = str(self.file), package
         with neighbors(self.file.parent, home), redirect_stdout(sys.stderr):
             exec(compile(self.source, file, "exec", dont_inherit=True), module.__dict__)
-        made: type[Model] = getattr(module, self.title)
-        return made
+        model_class: type[Model] = getattr(module, self.title)
+        return model_class
 
 
 def mutants_of(model: type[Model]) -> list[Mutant]:
-    """Every mistake that is made in the rules that a class defines, in the order of the text.
+    """Return the mutants of a model's rules in source order, including rules of base classes in the same file.
 
-    Bases in the same file count as its own. Raises ``UsageError`` where the class stands in no file.
+    Raise ``UsageError`` if the class is not defined in a file.
     """
     file = Path(getattr(sys.modules.get(model.__module__), "__file__", None) or "")
     if not file.is_file():
@@ -103,87 +101,82 @@ def mutants_of(model: type[Model]) -> list[Mutant]:
     starts = [0]
     for line in source.splitlines(keepends=True):
         starts.append(starts[-1] + len(line))
-    found = []
-    own = _functions(model, model.__module__, ast.parse(source))
-    done = _done_by_steps(model)
-    for function in (function for name, ones in own.items() if name in done for function in ones):
+    mutants = []
+    functions = _functions(model, model.__module__, ast.parse(source))
+    targets = _done_by_steps(model)
+    for function in (function for name, defs in functions.items() if name in targets for function in defs):
         for node, kind, text in mistakes_in(function):
             assert node.end_lineno is not None and node.end_col_offset is not None
             start, end = starts[node.lineno - 1] + node.col_offset, starts[node.end_lineno - 1] + node.end_col_offset
             if source[start - 1 : start] + source[end : end + 1] == b"()" and text.startswith("("):
                 text = text[1:-1]
-            found.append(Mutant(file, model.__name__, kind, start, end, text))
-    return sorted(dict.fromkeys(found), key=lambda one: (one.start, one.end))
+            mutants.append(Mutant(file, model.__name__, kind, start, end, text))
+    return sorted(dict.fromkeys(mutants), key=lambda mutant: (mutant.start, mutant.end))
 
 
 Functions = dict[str, list[ast.FunctionDef]]
-"""By name; several where a class overrides what its base has."""
 
 
 def _functions(model: type[Model], module: str, tree: ast.Module) -> Functions:
-    """The functions of a module, and the methods that it has for a model."""
-    found: Functions = {}
+    """Return a module's top-level functions and the methods that it contributes to ``model``."""
+    functions: Functions = {}
     for body in (tree.body, *_bodies(model, module, tree)):
         for node in body:
             if isinstance(node, ast.FunctionDef):
-                found.setdefault(node.name, []).append(node)
-    return found
+                functions.setdefault(node.name, []).append(node)
+    return functions
 
 
 def _bodies(model: type[Model], module: str, tree: ast.Module) -> list[list[ast.stmt]]:
-    """The bodies of the classes in a module that a model is made of."""
     names = {base.__name__ for base in model.__mro__ if base.__module__ == module}
     return [node.body for node in tree.body if isinstance(node, ast.ClassDef) and node.name in names]
 
 
 def _done_by_steps(model: type[Model]) -> set[str]:
-    """The names of functions that steps call, and neither declarations nor properties, in whatever file they stand."""
+    """Return the names of the functions, in any file, that rules call but declarations and properties do not."""
     functions: Functions = {}
     declared: list[ast.stmt] = []
     for module in dict.fromkeys(base.__module__ for base in model.__mro__ if base not in Model.__mro__):
         tree = ast.parse(Path(sys.modules[module].__file__ or "").read_bytes())
-        for name, ones in _functions(model, module, tree).items():
-            functions.setdefault(name, []).extend(ones)
+        for name, definitions in _functions(model, module, tree).items():
+            functions.setdefault(name, []).extend(definitions)
         declared += [n for body in _bodies(model, module, tree) for n in body if not isinstance(n, ast.FunctionDef)]
-    asked = {*VIEW, *model.invariant_names, *model.temporal_names, *_names_in(declared)}
-    return _reached(functions, {*model.rule_names}) - _reached(functions, asked)
+    observers = {*VIEW, *model.invariant_names, *model.temporal_names, *_names_in(declared)}
+    return _reached(functions, {*model.rule_names}) - _reached(functions, observers)
 
 
 def _reached(functions: Functions, names: set[str]) -> set[str]:
-    """These functions, and all that they call."""
-    found: set[str] = set()
-    waiting = [name for name in names if name in functions]
-    while waiting:
-        name = waiting.pop()
-        if name not in found:
-            found.add(name)
-            waiting += [other for one in functions[name] for other in _names_in(one.body) if other in functions]
-    return found
+    """Return the functions in ``names`` and all that they call transitively."""
+    reached: set[str] = set()
+    stack = [name for name in names if name in functions]
+    while stack:
+        name = stack.pop()
+        if name not in reached:
+            reached.add(name)
+            stack += [callee for f in functions[name] for callee in _names_in(f.body) if callee in functions]
+    return reached
 
 
 def _names_in(nodes: list[ast.stmt]) -> set[str]:
-    """Names and attributes that occur in some code."""
     inner = [node for outer in nodes for node in ast.walk(outer)]
     return {node.id for node in inner if isinstance(node, ast.Name)} | {
         node.attr for node in inner if isinstance(node, ast.Attribute)
     }
 
 
-# The mutation operators: what may replace a piece of code.
+# Mutation operators.
 
 
 def mistakes_in(function: ast.FunctionDef) -> Iterator[Mistake]:
-    """Every mistake that can be made in the body of a function."""
     for outer in (node for statement in function.body for node in ast.walk(statement)):
         if isinstance(outer, ast.stmt):
             yield from _in_statement(outer)
         for node in (child for child in ast.iter_child_nodes(outer) if isinstance(child, ast.expr)):
-            for kind, wrong in _in_expression(node):
-                yield node, kind, f"({ast.unparse(wrong)})" if _binds_less(wrong, outer) else ast.unparse(wrong)
+            for kind, mutated in _in_expression(node):
+                yield node, kind, f"({ast.unparse(mutated)})" if _binds_less(mutated, outer) else ast.unparse(mutated)
 
 
 def _binds_less(inner: ast.AST, outer: ast.AST) -> bool:
-    """Whether a piece of code needs parentheses within another one."""
     kinds = (type(inner), type(outer))
     return all(kind in _BINDING for kind in kinds) and _BINDING.index(kinds[0]) <= _BINDING.index(kinds[1])
 
@@ -204,22 +197,22 @@ def _in_statement(node: ast.stmt) -> Iterator[Mistake]:
 def _in_expression(node: ast.expr) -> Iterator[tuple[str, ast.expr]]:
     match node:
         case ast.Compare(left, [operator], right):
-            for kind, other in _COMPARISONS[type(operator)]:
-                yield kind, ast.Compare(left, [other], right)
+            for kind, second in _COMPARISONS[type(operator)]:
+                yield kind, ast.Compare(left, [second], right)
         case ast.BoolOp(operator, values):
-            other_way, word = (ast.Or(), "and is or") if isinstance(operator, ast.And) else (ast.And(), "or is and")
-            yield word, ast.BoolOp(other_way, values)
+            dual, description = (ast.Or(), "and is or") if isinstance(operator, ast.And) else (ast.And(), "or is and")
+            yield description, ast.BoolOp(dual, values)
             for k in range(len(values)):
                 rest = [*values[:k], *values[k + 1 :]]
                 yield "a condition is dropped", ast.BoolOp(operator, rest) if len(rest) > 1 else rest[0]
         case ast.UnaryOp(ast.Not(), operand):
             yield "not is dropped", operand
         case ast.BinOp(left, ast.Add() | ast.Sub() as operator, right):
-            turned = ast.Sub() if isinstance(operator, ast.Add) else ast.Add()
-            yield "plus and minus are mixed up", ast.BinOp(left, turned, right)
+            inverse = ast.Sub() if isinstance(operator, ast.Add) else ast.Add()
+            yield "plus and minus are mixed up", ast.BinOp(left, inverse, right)
         case ast.Call(ast.Name(name), arguments, keywords) if name in _OPPOSITES:
             yield f"{name} is {_OPPOSITES[name]}", ast.Call(ast.Name(_OPPOSITES[name]), arguments, keywords)
-        case ast.Call(ast.Attribute(attr=name), [ast.Name(one), ast.Name(other), *_]) if one != other:
+        case ast.Call(ast.Attribute(attr=name), [ast.Name(first), ast.Name(second), *_]) if first != second:
             swapped = copy(node)
             assert isinstance(node, ast.Call) and isinstance(swapped, ast.Call)
             swapped.args = [node.args[1], node.args[0], *node.args[2:]]

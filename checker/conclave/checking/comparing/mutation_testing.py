@@ -1,4 +1,4 @@
-"""What becomes of mutants: which configuration and which property tells them from the original, if any does."""
+"""Mutation testing: finds the configuration and the property that distinguish each mutant from the original."""
 
 from __future__ import annotations
 
@@ -50,16 +50,14 @@ ENVIRONMENTS: tuple[Mapping[str, Any], ...] = (
     {"partitions": 1},
     {"broken_links": 1},
 )
-"""What a suite may have forgotten."""
+"""Fault settings to try in addition, in case the suite omits them."""
 
 
 MEMORY = 1 << 27
-"""Bytes for a search, enough for a million states: a mistake may make endlessly many."""
+"""Memory per search, enough for a million states. A mutant may have infinitely many."""
 
 
 class End(Enum):
-    """What became of a mutant."""
-
     CAUGHT = "caught by a property"
     NOTICED = "noticed by what is recorded alone"
     SURVIVED = "survived"
@@ -70,19 +68,19 @@ class End(Enum):
 
 @dataclass(frozen=True)
 class MutantFate:
-    """What became of a mutant, in which configuration, and what told it from the original there, in words."""
+    """The status of a mutant, with the configuration and the evidence that distinguish it from the original."""
 
     mutant: Mutant
     end: End
     configuration: str = ""
     why: str = ""
     is_forgotten: bool = False
-    """Whether no suite has that configuration, but a property is violated there."""
+    """Whether a property is violated, but in a configuration that no suite has."""
 
 
 @dataclass(frozen=True)
 class Trial:
-    """A configuration to try mutants in. fingerprint: of the original there. is_new: no suite has it."""
+    """A configuration to test mutants in, with the original's ``fingerprint``. ``is_new``: no suite has it."""
 
     configuration: Configuration
     fingerprint: str
@@ -97,38 +95,39 @@ def fates(
     seconds: float | None,
     cluster: str = "",
 ) -> Iterator[MutantFate]:
-    """What becomes of each mutant of a model, as it turns out, in an order that leaves no part for the end.
+    """Test the mutants and yield their results. The order is random, so that a time limit leaves a fair sample.
 
-    parameters: of the only configuration, if there is no suite. cluster: the address of one whose machines do the
-    work, in place of this one. Raises ``UsageError`` where the model itself is not as its suite expects.
+    parameters: the configuration to use if there is no suite.
+    cluster: the address of a Ray cluster to run on, or "" for this machine.
+
+    Raise ``UsageError`` if the original model does not match its suite.
     """
-    until = None if seconds is None else time.time() + seconds
-    forgotten = [
+    end_time = None if seconds is None else time.time() + seconds
+    omitted = [
         environment
         for environment in ENVIRONMENTS
         if environment.keys() <= find_model(name).declared_parameters.keys()
         and not any(
-            all(one.get(key) for key in environment)
-            for one in (parameters, *(one.parameters for one in configurations))
+            all(c.get(key) for key in environment) for c in (parameters, *(c.parameters for c in configurations))
         )
         and _can_be(name, {**parameters, **environment})
     ]
-    with _workers(cluster, seconds) as pool:  # this process compiles nothing: it could not be copied while it does
+    with _workers(cluster, seconds) as pool:  # compile nothing here: forking during compilation is unsafe
         with uninterrupted():
-            known = [pool.submit(expected, one) for one in configurations]
-            known = known or [pool.submit(as_it_is, name, parameters, False)]
-            new = [pool.submit(as_it_is, name, {**parameters, **environment}, True) for environment in forgotten]
-        among = [_result(one) for one in known]
-        among += [trial for one in new if (trial := _result(one)).fingerprint]  # all is known of the original there
+            listed = [pool.submit(expected, c) for c in configurations]
+            listed = listed or [pool.submit(as_it_is, name, parameters, False)]
+            extra = [pool.submit(as_it_is, name, {**parameters, **environment}, True) for environment in omitted]
+        bases = [_result(job) for job in listed]
+        bases += [base for job in extra if (base := _result(job)).fingerprint]  # fully explored ones only
         futures = [
-            pool.submit(fate_of, mutant, name, among, until) for mutant in Random(0).sample(mutants, len(mutants))
+            pool.submit(fate_of, mutant, name, bases, end_time) for mutant in Random(0).sample(mutants, len(mutants))
         ]
         for future in futures:
             yield _result(future)
 
 
 def _can_be(name: str, parameters: Mapping[str, Any]) -> bool:
-    """Whether a model takes these parameters: it refuses faults that have no effect on it."""
+    """Return whether the model accepts ``parameters``. It rejects faults that have no effect on it."""
     model = find_model(name)
     try:
         bind(model, parameters_of_table(model, parameters))
@@ -139,64 +138,63 @@ def _can_be(name: str, parameters: Mapping[str, Any]) -> bool:
 
 @contextmanager
 def _workers(cluster: str, seconds: float | None) -> Iterator[ProcessPoolExecutor | Machines]:
-    """What work is submitted to."""
     from conclave.base.machines import machines
 
     try:
         with machines(cluster, files_read(), Deadline(seconds)) if cluster else processes_for(usable_cores()) as pool:
             yield pool
-    except NoProcessor as late:
-        raise UsageError(f"{late}; give more with --seconds, or leave --cluster out") from None
+    except NoProcessor as problem:
+        raise UsageError(f"{problem}; give more with --seconds, or leave --cluster out") from None
 
 
 def _result(future: Future[T]) -> T:
-    while not future.done():  # so that Ctrl-C is heard
+    while not future.done():  # poll, so that Ctrl-C works
         wait([future], timeout=0.5)
     return future.result()
 
 
 def expected(configuration: Configuration) -> Trial:
-    """A configuration of a suite; raises ``UsageError`` where the original is not as the suite expects."""
-    model, asked = find_model(configuration.model), replace(configuration, bounds=None)
-    checked = compare(asked, ask(_request(model, asked)))
+    """Return the baseline of a suite's configuration. Raise ``UsageError`` if the original does not match it."""
+    model, config = find_model(configuration.model), replace(configuration, bounds=None)
+    checked = compare(config, ask(_request(model, config)))
     if not checked.as_expected:
         place = f"{configuration.suite.name}: {configuration.name}"
         raise UsageError(
             f"{place}: {checked.differences[0]}; fix this first: mutants are detected by "
             "comparing with the expected results"
         )
-    return Trial(asked, fingerprint(_request(model, asked)))
+    return Trial(config, fingerprint(_request(model, config)))
 
 
 def as_it_is(name: str, parameters: Mapping[str, Any], is_new: bool) -> Trial:
-    """A configuration that no suite has: what the original does there is what is expected."""
+    """Return the baseline of a configuration outside the suite, taking the original's results as expected."""
     model = find_model(name)
     title = " ".join(f"{key}={value}" for key, value in parameters.items()) or "with its defaults"
     blank = Configuration(Path(name), 0, name, title, dict(parameters), {}, {}, (), False, {}, {})
-    run = ask(_request(model, blank))
-    if not is_new and any(verdict.outcome is Outcome.MODEL_ERROR for verdict in run.verdicts):
-        raise UsageError(f"{run.title} has a model error: fix this first")
-    found = replace(
+    result = ask(_request(model, blank))
+    if not is_new and any(verdict.outcome is Outcome.MODEL_ERROR for verdict in result.verdicts):
+        raise UsageError(f"{result.title} has a model error: fix this first")
+    recorded = replace(
         blank,
-        expect={verdict.property: verdict.outcome for verdict in run.verdicts},
-        never=tuple(dead_rules(run)),
-        vacuous=tuple(verdict.property for verdict in run.verdicts if verdict.vacuous),
+        expect={verdict.property: verdict.outcome for verdict in result.verdicts},
+        never=tuple(dead_rules(result)),
+        vacuous=tuple(verdict.property for verdict in result.verdicts if verdict.vacuous),
     )
-    return Trial(found, fingerprint(_request(model, blank)), is_new)
+    return Trial(recorded, fingerprint(_request(model, blank)), is_new)
 
 
-def fate_of(mutant: Mutant, name: str, among: Sequence[Trial], until: float | None) -> MutantFate:
-    """What becomes of a mutant of a model. until: when the time is up, as ``time.time`` has it."""
-    deadline = Deadline(None if until is None else max(0.0, until - time.time()))
+def fate_of(mutant: Mutant, name: str, baselines: Sequence[Trial], end_time: float | None) -> MutantFate:
+    """Test one mutant. ``end_time`` is the deadline on the clock of ``time.time``."""
+    deadline = Deadline(None if end_time is None else max(0.0, end_time - time.time()))
     if deadline.left == 0:
         return MutantFate(mutant, End.LEFT_OUT)
     try:
         model = replace(mutant, file=here(mutant.file)).load()
-    except Exception:  # whatever a mistake may lead to while a file is loaded
+    except Exception:  # a mutated file may raise anything on import
         return MutantFate(mutant, End.NO_MODEL)
     try:
         with time_limit(deadline):
-            return _fate(mutant, model, find_model(name), among, deadline)
+            return _fate(mutant, model, find_model(name), baselines, deadline)
     except GaveUp:
         return MutantFate(mutant, End.LEFT_OUT)
     except (ModelMistake, UsageError):
@@ -204,43 +202,42 @@ def fate_of(mutant: Mutant, name: str, among: Sequence[Trial], until: float | No
 
 
 def _fate(
-    mutant: Mutant, model: type[Model], original: type[Model], among: Sequence[Trial], deadline: Deadline
+    mutant: Mutant, model: type[Model], original: type[Model], baselines: Sequence[Trial], deadline: Deadline
 ) -> MutantFate:
     different, noticed = [], False
-    for one in among:
-        if one.fingerprint and fingerprint(_request(model, one.configuration, deadline)) == one.fingerprint:
+    for base in baselines:
+        if base.fingerprint and fingerprint(_request(model, base.configuration, deadline)) == base.fingerprint:
             continue
-        different.append(one.configuration)
-        run = ask(_request(model, one.configuration, deadline))
+        different.append(base.configuration)
+        result = ask(_request(model, base.configuration, deadline))
         deadline.check_time()
-        wrong, is_another_size = _told_by(one.configuration, run)
-        if wrong:
-            end = End.CAUGHT if not one.is_new else End.NOTICED if noticed else End.SURVIVED
-            return MutantFate(mutant, end, one.configuration.name, wrong, one.is_new)
-        noticed |= is_another_size and not one.is_new
+        failure, differs = _told_by(base.configuration, result)
+        if failure:
+            end = End.CAUGHT if not base.is_new else End.NOTICED if noticed else End.SURVIVED
+            return MutantFate(mutant, end, base.configuration.name, failure, base.is_new)
+        noticed |= differs and not base.is_new
     for configuration in different:
-        found = difference(_request(original, configuration, deadline), _request(model, configuration, deadline))
+        diff = difference(_request(original, configuration, deadline), _request(model, configuration, deadline))
         deadline.check_time()
-        if not found.is_none:
-            return MutantFate(mutant, End.NOTICED if noticed else End.SURVIVED, configuration.name, _words(found))
+        if not diff.is_none:
+            return MutantFate(mutant, End.NOTICED if noticed else End.SURVIVED, configuration.name, _words(diff))
     return MutantFate(mutant, End.SAME)
 
 
-def _told_by(configuration: Configuration, run: Run) -> tuple[str, bool]:
-    """What a property says against a run, if any does; and whether anything else is not as it was recorded."""
-    known = {verdict.property for verdict in run.verdicts if verdict.outcome is not Outcome.UNKNOWN}
-    differences = compare(configuration, run).differences
-    return next((str(one) for one in differences if one.what in known), ""), bool(differences)
+def _told_by(configuration: Configuration, result: Run) -> tuple[str, bool]:
+    """Return the first unexpected verdict as text (or ""), and whether anything differs from the record."""
+    decided = {verdict.property for verdict in result.verdicts if verdict.outcome is not Outcome.UNKNOWN}
+    differences = compare(configuration, result).differences
+    return next((str(diff) for diff in differences if diff.what in decided), ""), bool(differences)
 
 
-def _words(found: BehaviorDifference) -> str:
-    """What one version can do and the other cannot, in a line."""
-    if found.unknown:
-        return found.unknown
-    parting, who = (found.only_new, "only with it") if found.only_new else (found.only_old, "only without it")
-    assert parting is not None
-    when = f"in step {len(parting.trace)}" if len(parting.trace) else "at first"
-    return f"{who}, {when}: {parting.last}"
+def _words(diff: BehaviorDifference) -> str:
+    if diff.unknown:
+        return diff.unknown
+    witness, side = (diff.only_new, "only with it") if diff.only_new else (diff.only_old, "only without it")
+    assert witness is not None
+    when = f"in step {len(witness.trace)}" if len(witness.trace) else "at first"
+    return f"{side}, {when}: {witness.last}"
 
 
 def _request(model: type[Model], configuration: Configuration, deadline: Deadline | None = None) -> Request:
@@ -251,7 +248,7 @@ def _request(model: type[Model], configuration: Configuration, deadline: Deadlin
 
 
 def fingerprint(request: Request) -> str:
-    """A digest of all states and steps, in the order in which they are found; empty if there are more than fit."""
+    """Return a digest of the state graph in discovery order, or "" if the graph does not fit into memory."""
     try:
         exploration = explore(request)
         if not exploration.is_complete:
@@ -260,7 +257,7 @@ def fingerprint(request: Request) -> str:
     except MemoryError:
         return ""
     places = exploration.native.layout.places
-    found = hashlib.sha256(repr((exploration.system.constants, [(k, places[k].fields) for k in places])).encode())
+    digest = hashlib.sha256(repr((exploration.system.constants, [(k, places[k].fields) for k in places])).encode())
     for part in (words_of(exploration), graph.offsets, graph.targets, graph.labels, graph.initial):
-        found.update(np.ascontiguousarray(part).tobytes())
-    return found.hexdigest()
+        digest.update(np.ascontiguousarray(part).tobytes())
+    return digest.hexdigest()

@@ -1,7 +1,7 @@
-"""Can one version do everything that the other can, as seen from outside? If not, the shortest run that it cannot do.
+"""Trace inclusion up to stuttering: finds a shortest observable run of one graph that the other graph lacks.
 
-Runs are compared by what is seen of their states one after the other; steps that change nothing that is seen do not
-count. Beside each state of the one, all states are kept that the other may be in after the same has been seen.
+A breadth-first search explores the product of the first graph with the subset construction of the second. Steps that
+leave the observation unchanged are ignored. Both graphs are first reduced to their bisimulation quotients.
 """
 
 from __future__ import annotations
@@ -17,86 +17,84 @@ from conclave.checking.comparing.bisimulation import Behavior, Ints, distinct
 
 
 class _Quotient:
-    """A state graph with one state for each class."""
+    """The quotient of a state graph by its bisimulation classes."""
 
-    def __init__(self, of: Behavior, classes: Ints) -> None:
-        sources = np.repeat(np.arange(len(of.seen)), np.diff(of.offsets))
+    def __init__(self, g: Behavior, classes: Ints) -> None:
+        sources = np.repeat(np.arange(len(g.seen)), np.diff(g.offsets))
         count = int(classes.max(initial=0)) + 1
-        sources, targets = np.divmod(distinct(classes[sources] * count + classes[of.targets.astype(np.int64)]), count)
+        sources, targets = np.divmod(distinct(classes[sources] * count + classes[g.targets.astype(np.int64)]), count)
         self._starts = np.searchsorted(sources, np.arange(count + 1)).tolist()
         self._targets: list[int] = targets.tolist()
-        seen = np.zeros(count, np.int64)
-        seen[classes] = of.seen
-        self.seen = seen.tolist()
-        self.initial = list(dict.fromkeys(classes[of.initial].tolist()))
+        observations = np.zeros(count, np.int64)
+        observations[classes] = g.seen
+        self.seen = observations.tolist()
+        self.initial = list(dict.fromkeys(classes[g.initial].tolist()))
 
     def after(self, state: int) -> list[int]:
-        """Where the steps of a state lead."""
         return self._targets[self._starts[state] : self._starts[state + 1]]
 
     def closed(self, states: Iterable[int]) -> frozenset[int]:
-        """These states with all that they lead to by steps that are not seen."""
-        found = set(states)
-        waiting = list(found)
-        while waiting:
-            state = waiting.pop()
+        reached = set(states)
+        stack = list(reached)
+        while stack:
+            state = stack.pop()
             for target in self.after(state):
-                if target not in found and self.seen[target] == self.seen[state]:
-                    found.add(target)
-                    waiting.append(target)
-        return frozenset(found)
+                if target not in reached and self.seen[target] == self.seen[state]:
+                    reached.add(target)
+                    stack.append(target)
+        return frozenset(reached)
 
 
-def run_of_one_only(one: Behavior, other: Behavior, classes: Ints, others: Ints) -> list[int] | None:
-    """The states of a shortest run of the one that the other has no match for; None if it has one for every run.
+def run_of_one_only(a: Behavior, b: Behavior, classes_a: Ints, classes_b: Ints) -> list[int] | None:
+    """Return the states of a shortest run of ``a`` that ``b`` cannot match, or None.
 
-    classes, others: of the states of both, from ``classes_of``. Raises as ``keep_going`` does.
+    The classes come from ``bisimulation_classes``. Raises the exceptions of ``keep_going``.
     """
-    mine, theirs = _Quotient(one, classes), _Quotient(other, others)
+    qa, qb = _Quotient(a, classes_a), _Quotient(b, classes_b)
 
     @cache
-    def answer(states: frozenset[int], seen: int) -> frozenset[int]:
-        """Where the other may be when this is seen next."""
-        return theirs.closed(t for s in states for t in theirs.after(s) if theirs.seen[t] == seen)
+    def advance(states: frozenset[int], observation: int) -> frozenset[int]:
+        """Return the states in which ``b`` may be after the next observation."""
+        return qb.closed(t for s in states for t in qb.after(s) if qb.seen[t] == observation)
 
-    came: dict[tuple[int, frozenset[int]], tuple[int, frozenset[int]] | None] = {}
-    waiting: deque[tuple[int, frozenset[int]]] = deque()
+    parents: dict[tuple[int, frozenset[int]], tuple[int, frozenset[int]] | None] = {}
+    queue: deque[tuple[int, frozenset[int]]] = deque()
 
-    def reach(place: tuple[int, frozenset[int]], before: tuple[int, frozenset[int]] | None) -> bool:
-        """Note a place; true if the other has no match."""
-        if place not in came:
-            came[place] = before
-            if place[0] not in place[1]:  # otherwise the other can do all that may follow
-                waiting.append(place)
-        return not place[1]
+    def visit(pair: tuple[int, frozenset[int]], parent: tuple[int, frozenset[int]] | None) -> bool:
+        """Record a pair (state of ``a``, matching states of ``b``). Return whether no state matches."""
+        if pair not in parents:
+            parents[pair] = parent
+            if pair[0] not in pair[1]:  # a bisimilar state matches every continuation
+                queue.append(pair)
+        return not pair[1]
 
-    for state in mine.initial:
-        start = theirs.closed(s for s in theirs.initial if theirs.seen[s] == mine.seen[state])
-        if reach((state, start), None):
-            return _lifted(one, classes, [state])
-    while waiting:
+    for state in qa.initial:
+        start = qb.closed(s for s in qb.initial if qb.seen[s] == qa.seen[state])
+        if visit((state, start), None):
+            return _lifted(a, classes_a, [state])
+    while queue:
         keep_going()
-        place = waiting.popleft()
-        state, matches = place
-        for target in mine.after(state):
-            seen = mine.seen[target]
-            follows = matches if seen == mine.seen[state] else answer(matches, seen)
-            if reach((target, follows), place):
+        pair = queue.popleft()
+        state, matches = pair
+        for target in qa.after(state):
+            observation = qa.seen[target]
+            next_matches = matches if observation == qa.seen[state] else advance(matches, observation)
+            if visit((target, next_matches), pair):
                 path = [target]
-                back: tuple[int, frozenset[int]] | None = place
-                while back is not None:
-                    path.append(back[0])
-                    back = came[back]
-                return _lifted(one, classes, path[::-1])
+                ancestor: tuple[int, frozenset[int]] | None = pair
+                while ancestor is not None:
+                    path.append(ancestor[0])
+                    ancestor = parents[ancestor]
+                return _lifted(a, classes_a, path[::-1])
     return None
 
 
-def _lifted(of: Behavior, classes: Ints, path: list[int]) -> list[int]:
-    """States of the graph that are of these classes one after the other."""
-    state = next(s for s in of.initial.tolist() if classes[s] == path[0])
+def _lifted(graph: Behavior, classes: Ints, path: list[int]) -> list[int]:
+    """Lift a path of the quotient to a path of ``graph``."""
+    state = next(s for s in graph.initial.tolist() if classes[s] == path[0])
     states = [state]
     for wanted in path[1:]:
-        after = of.targets[of.offsets[state] : of.offsets[state + 1]].tolist()
-        state = next(int(target) for target in after if classes[target] == wanted)
+        successors = graph.targets[graph.offsets[state] : graph.offsets[state + 1]].tolist()
+        state = next(int(target) for target in successors if classes[target] == wanted)
         states.append(state)
     return states

@@ -1,4 +1,4 @@
-"""A version of a model: a shipped name, a file, or a file as it was in a commit (``main:models/ring.py``)."""
+"""Resolves a version of a model: a shipped name, a file, or a file at a Git revision (``main:models/ring.py``)."""
 
 from __future__ import annotations
 
@@ -17,18 +17,18 @@ from conclave.language.parameter_words import bind, parameters_of_table, parse_p
 
 @dataclass(frozen=True)
 class Version:
-    """name: as it is asked for. tree: the commit that it is loaded from, if it is."""
+    """A model class under the name that the user gave. ``tree`` is set if it comes from an old revision."""
 
     name: str
     model: type[Model]
     tree: OldTree | None = None
 
     def entered(self) -> AbstractContextManager[None]:
-        """The context for all that evaluates the model: its code may read files and import modules at any time."""
+        """Return the context in which to evaluate the model, whose code may read files or import at any time."""
         return nullcontext() if self.tree is None else self.tree.entered()
 
     def bound(self, parameters: Sequence[str] | Mapping[str, Any]) -> Model:
-        """The model with its parameters, as words or as in a suite; raises ``UsageError`` if it lacks them."""
+        """Bind parameters from the command line or from a suite. Raise ``UsageError`` if this version lacks one."""
         try:
             with self.entered():
                 if isinstance(parameters, Mapping):
@@ -40,12 +40,12 @@ class Version:
 
 @contextmanager
 def version(name: str) -> Iterator[Version]:
-    """The version that a name stands for, which can be used while the block runs.
+    """Load the version ``name`` for the duration of the block.
 
-    Raises ``UsageError`` where there is none such, ``ModelMistake`` where its file cannot be loaded.
+    Raise ``UsageError`` if it does not exist, and ``ModelMistake`` if its file cannot be loaded.
     """
     revision, colon, path = name.partition(":")
-    file, _, title = path.partition(":")
+    file, _, class_name = path.partition(":")
     if not colon or Path(revision).suffix == ".py" or not file.endswith(".py"):
         yield Version(name, find_model(name))
         return
@@ -54,5 +54,5 @@ def version(name: str) -> Iterator[Version]:
         if old is None or not old.is_file():
             raise UsageError(f"there is no {file} in {revision}")
         with tree.entered():
-            model = find_model(f"{old}{f':{title}' if title else ''}")
+            model = find_model(f"{old}{f':{class_name}' if class_name else ''}")
         yield Version(name, model, tree)

@@ -1,1 +1,5 @@
-"""One engine a file: see ``conclave.checking.engine``. How they search is in packages of their own."""
+"""The engines, discovered automatically by ``conclave.checking.engine``.
+
+Each adapts an algorithm from another package to the ``Engine`` interface. Start with ``explorer.py`` (explicit-state
+search), then read ``auto.py`` (the default portfolio).
+"""

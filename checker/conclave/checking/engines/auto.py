@@ -1,10 +1,10 @@
-"""What people get who choose no engine: the explorer, and other engines beside it if that takes some seconds.
+"""The default engine: a portfolio of the explorer and, for longer searches, other engines in parallel.
 
-Where the states can be enumerated, nothing is faster than to enumerate them, and every property is decided. So the
-explorer begins, and has all cores and all memory; most questions are answered before there is a second process. Then
-bounded search and induction join it: rounds hold many steps (``smt/rounds.py``). If the explorer is far from its end,
-decision diagrams and random runs get turns, too (``later_turns.py``). The search ends when each property has been
-decided by one of them, or when what is left needs more states than will fit.
+If the states can be enumerated, enumeration is fastest and decides every property. So the explorer starts with all
+cores and all memory, and most checks end before a second process exists. After a few seconds, bounded model checking
+(``smt/rounds.py``) and induction join it. If the explorer is far from finishing, BDDs and random simulation also get
+time slices (``portfolio/scheduler.py``). The search ends when every property is decided, or when the remaining ones
+need more states than will fit into memory.
 """
 
 from __future__ import annotations
@@ -32,20 +32,20 @@ from conclave.runs.verdict import Outcome, Run, Verdict
 from conclave.smt.effort import BOUNDED, INDUCTION
 
 SECONDS = 60.0
-"""The time for the solvers where there is nothing to explore, unless the user says how much there is."""
+"""The default time limit of the solvers if the model has too many initial states for the explorer."""
 ENDED = "the search ended when all that was asked was decided; add --exhaustive to search on"
 TOO_MANY = (
     "it needs all states, and these will probably not fit into memory; add --exhaustive to search on, with --disk DIR "
     "if need be"
 )
 SHARE = 4
-"""Bounded search may take one part in so many of the memory, as long as the explorer does not need it."""
+"""Bounded model checking may use ``memory // MEMORY_DIVISOR`` bytes until the explorer needs them."""
 _LOOK = 0.1
-"""Seconds between two looks of an explorer that waits."""
+"""Polling interval of the explorer while it is paused."""
 
 
 class AutoEngine(Engine):
-    """Asks them; a note names what others than the explorer have decided."""
+    """Runs the portfolio, or the explorer alone if options or resources call for that."""
 
     name = AUTO
     does = "the explorer, and bmc, bdd and simulate beside it if that takes long (the default)"
@@ -69,16 +69,16 @@ def _with_proofs(request: Request) -> Request:
 
 def _by_solvers_alone(request: Request, problem: str) -> Run:
     if request.deadline.seconds is None:
-        BoundedSearchEngine().prepare(request)  # refuses at once what would take minutes to compile
+        BoundedSearchEngine().prepare(request)  # fail early if compiling would take minutes
         request = replace(request, deadline=Deadline(SECONDS))
-    run = ask(_with_proofs(request), BOUNDED)
-    if all(one.outcome is not Outcome.UNKNOWN for one in run.verdicts):
+    result = ask(_with_proofs(request), BOUNDED)
+    if all(verdict.outcome is not Outcome.UNKNOWN for verdict in result.verdicts):
         problem, _, _remedy = problem.partition("; ")
-    return replace(run, notes=(*run.notes, f"{BOUNDED} and {INDUCTION} worked alone: {problem}"))
+    return replace(result, notes=(*result.notes, f"{BOUNDED} and {INDUCTION} worked alone: {problem}"))
 
 
 class SideBySide:
-    """One question, put to the explorer and to the engines beside it."""
+    """Runs the explorer in this process and other engines in workers, and merges their verdicts."""
 
     def __init__(self, request: Request) -> None:
         deadline = Deadline(request.deadline.seconds, request.deadline.started)
@@ -96,31 +96,30 @@ class SideBySide:
         )
 
     def answer(self, explorer: Engine) -> Run:
-        """What they have found out."""
         try:
-            run = explorer.answer(self._explored)
+            result = explorer.answer(self._explored)
             if self._request.deadline.left == 0:
                 end_alarm()
         except (GaveUp, KeyboardInterrupt):
             if self._request.deadline.left != 0:
                 raise
-            end_alarm()  # what bounded search has found counts all the same
-            why = f"out of time after {self._request.deadline.elapsed:.0f} s; give more with --seconds"
-            run = nothing_known(self._request, EXPLORER, why)
+            end_alarm()  # the workers' verdicts still count
+            reason = f"out of time after {self._request.deadline.elapsed:.0f} s; give more with --seconds"
+            result = nothing_known(self._request, EXPLORER, reason)
         finally:
             self._companion.stop()
             self._later.stop()
-        return self._together(run)
+        return self._together(result)
 
-    # While they are at work.
+    # Callbacks during the search.
 
-    def _hear(self, found: Found) -> None:
-        """An answer of another engine has come, in a thread."""
-        self._found.append(found)
+    def _hear(self, message: Found) -> None:
+        """Record a worker's verdict. Called from a background thread."""
+        self._found.append(message)
         self._end_if_decided()
 
     def _watch(self, progress: Progress) -> None:
-        """The explorer says how far it is."""
+        """Handle the explorer's progress report, and block while the scheduler gives priority to another engine."""
         if progress.has_all_states or progress.memory > progress.limit - self._memory:
             self._companion.stop()
         self._near = progress.violated or self._near
@@ -130,106 +129,109 @@ class SideBySide:
             time.sleep(_LOOK)
             try:
                 keep_going()
-            except GaveUp:  # the explorer finds that out, too, and says how far it has come
+            except GaveUp:  # the explorer notices the deadline itself and reports its progress
                 return
             self._pass_on(replace(progress, seconds=self._request.deadline.elapsed, doing=self._later.doing, memory=0))
 
     def _pass_on(self, progress: Progress) -> None:
         self._later.watch(progress)
         self._end_if_decided()
-        deep = [one.property for one in self._verdicts() if one.outcome is Outcome.VIOLATED]
+        refuted = [v.property for v in self._verdicts() if v.outcome is Outcome.VIOLATED]
         if self._request.watcher is not None:
-            violated = tuple(dict.fromkeys([*progress.violated, *deep]))
+            violated = tuple(dict.fromkeys([*progress.violated, *refuted]))
             self._request.watcher(replace(progress, violated=violated))
 
     def _end_if_decided(self) -> None:
-        chosen, found = self._explored.chosen, {one.property: one for one in list(self._found)}
-        asked = {one.name for one in chosen.states} | {one.name for one, _ in chosen.temporal}
+        """Stop the explorer, by zeroing its deadline, once it can decide nothing more in the available memory."""
+        chosen, latest = self._explored.chosen, {m.property: m for m in list(self._found)}
+        requested = {p.name for p in chosen.states} | {p.name for p, _ in chosen.temporal}
         if chosen.errors:
-            asked.add(NO_MODEL_ERROR.name)
-        is_wrong = any(one.outcome is Outcome.MODEL_ERROR for one in found.values())
-        if asked <= {*self._near}:
-            return  # the explorer ends by itself, when it knows the clearest counterexample
-        left = asked - found.keys() - {*self._near} - self._later.left_out
+            requested.add(NO_MODEL_ERROR.name)
+        has_error = any(m.outcome is Outcome.MODEL_ERROR for m in latest.values())
+        if requested <= {*self._near}:
+            return  # the explorer stops by itself once it has the clearest counterexample
+        todo = requested - latest.keys() - {*self._near} - self._later.left_out
         if self._has_all_states:
-            left &= {one.name for one, _ in chosen.temporal}
-        of_runs = {one.name for one, _ in chosen.temporal} if self._later.are_over else set()
-        needs_all = bool(found or of_runs) and left <= {NO_MODEL_ERROR.name, *of_runs} and self._later.will_not_fit()
-        if is_wrong or not left or needs_all:
-            self._why_ended = TOO_MANY if left and not is_wrong else ENDED
+            todo &= {prop.name for prop, _ in chosen.temporal}
+        temporal = {p.name for p, _ in chosen.temporal} if self._later.are_over else set()
+        # The rest can only be decided by a complete search, which will not fit into memory.
+        hopeless = bool(latest or temporal) and todo <= {NO_MODEL_ERROR.name, *temporal} and self._later.will_not_fit()
+        if has_error or not todo or hopeless:
+            self._why_ended = TOO_MANY if todo and not has_error else ENDED
             self._explored.deadline.seconds = 0.0
 
     def _verdicts(self) -> list[Verdict]:
-        """What the other engines have said; whoever wants to hear of violations at once does."""
-        for found in self._found[len(self._deep) :]:
-            verdict = self._companion.verdict(found)
-            is_new = all(one is None or one.property != found.property for one in self._deep)
+        """Return the workers' verdicts so far, and report new violations to the request's callback."""
+        for message in self._found[len(self._deep) :]:
+            verdict = self._companion.verdict(message)
+            is_new = all(v is None or v.property != message.property for v in self._deep)
             self._deep.append(verdict)
             if is_new and verdict is not None and verdict.outcome is Outcome.VIOLATED and self._request.tell:
                 self._request.tell(verdict)
         return [verdict for verdict in self._deep if verdict is not None]
 
-    # At the end.
+    # Merging the results.
 
-    def _together(self, run: Run) -> Run:
+    def _together(self, result: Run) -> Run:
+        """Fill the explorer's open verdicts from the workers'. Raise ``ConclaveError`` if engines disagree."""
         from conclave.checking.suites.cross_check import contradictions
 
-        said = list(map(_about_errors, self._verdicts()))
-        if any(one.overflow is not None for one in (*run.verdicts, *said)):  # diagrams may pass over a full link
-            said = [one for one in said if one.engine != DIAGRAMS or one.outcome is not Outcome.HOLDS]
-        for clash in contradictions(run, said):
+        others = list(map(_about_errors, self._verdicts()))
+        if any(v.overflow is not None for v in (*result.verdicts, *others)):  # BDDs may ignore a full link
+            others = [v for v in others if v.engine != DIAGRAMS or v.outcome is not Outcome.HOLDS]
+        for clash in contradictions(result, others):
             raise ConclaveError(
                 f"{clash.one.engine} and {clash.other.engine} contradict each other about {clash.property}"
             )
-        for one in filter(partial(_is_missed, run), said):
-            raise ConclaveError(f"{EXPLORER} and {one.engine} contradict each other about {one.property}")
-        deep = {one.property: one for one in sorted(said, key=lambda one: -len(one.trace or ()))}
-        decided = [one.property for one in run.verdicts if not one.is_final and one.property in deep]
-        is_ended = self._explored.deadline.seconds != self._request.deadline.seconds
+        for missed in filter(partial(_is_missed, result), others):
+            raise ConclaveError(f"{EXPLORER} and {missed.engine} contradict each other about {missed.property}")
+        best = {v.property: v for v in sorted(others, key=lambda v: -len(v.trace or ()))}
+        decided = [v.property for v in result.verdicts if not v.is_final and v.property in best]
+        was_stopped = self._explored.deadline.seconds != self._request.deadline.seconds
         if not decided and self._why_ended == ENDED:
-            return run
-        why = (
+            return result
+        reason = (
             STOPPED_AT_ERROR
-            if NO_MODEL_ERROR.name in decided and deep[NO_MODEL_ERROR.name].trace is not None
+            if NO_MODEL_ERROR.name in decided and best[NO_MODEL_ERROR.name].trace is not None
             else self._why_ended
         )
         verdicts = [
-            deep[one.property]
-            if one.property in decided
-            else replace(one, reason=why)
-            if not one.is_final and is_ended
-            else one
-            for one in run.verdicts
+            best[verdict.property]
+            if verdict.property in decided
+            else replace(verdict, reason=reason)
+            if not verdict.is_final and was_stopped
+            else verdict
+            for verdict in result.verdicts
         ]
-        asked = [one for one in verdicts if one.property != NO_MODEL_ERROR.name]
-        is_proved = all(one.outcome is Outcome.HOLDS for one in asked) and any(one.engine == DIAGRAMS for one in asked)
-        if is_proved and not self._request.chosen.errors:  # that nobody has asked about errors is no failure
-            verdicts = [one for one in verdicts if one.outcome is not Outcome.UNKNOWN]
-        by_whom: dict[str, list[str]] = {}
+        requested = [v for v in verdicts if v.property != NO_MODEL_ERROR.name]
+        is_proved = all(v.outcome is Outcome.HOLDS for v in requested) and any(v.engine == DIAGRAMS for v in requested)
+        if is_proved and not self._request.chosen.errors:  # model errors were not requested, so "unknown" is no failure
+            verdicts = [v for v in verdicts if v.outcome is not Outcome.UNKNOWN]
+        by_engine: dict[str, list[str]] = {}
         for name in decided:
-            by_whom.setdefault(_decided_by(run, deep[name]), []).append(name)
-        notes = (f"{', '.join(names)}: {who}" for who, names in by_whom.items())
-        return replace(run, verdicts=tuple(verdicts), notes=(*run.notes, *notes))
+            by_engine.setdefault(_decided_by(result, best[name]), []).append(name)
+        notes = (f"{', '.join(names)}: {credit}" for credit, names in by_engine.items())
+        return replace(result, verdicts=tuple(verdicts), notes=(*result.notes, *notes))
 
 
-def _decided_by(run: Run, verdict: Verdict) -> str:
-    """Who has decided a property; of a proof with diagrams also how far it goes."""
-    who = f"decided by {verdict.engine}, which searched beside the explorer"
-    how = verdict.scope.removeprefix(scope_in_words(run.model)).removeprefix(", ")
-    return f"{who}: {how}" if verdict.engine == DIAGRAMS and verdict.outcome is Outcome.HOLDS else who
+def _decided_by(result: Run, verdict: Verdict) -> str:
+    """Describe which engine decided a property and, for a BDD proof, its scope."""
+    credit = f"decided by {verdict.engine}, which searched beside the explorer"
+    scope = verdict.scope.removeprefix(scope_in_words(result.model)).removeprefix(", ")
+    return f"{credit}: {scope}" if verdict.engine == DIAGRAMS and verdict.outcome is Outcome.HOLDS else credit
 
 
 def _about_errors(verdict: Verdict) -> Verdict:
-    """A model error that was found on the way to a violation is one of the model, as the explorer tells it."""
+    """File a model error under ``NO_MODEL_ERROR``, as the explorer does, whichever property was being checked."""
     if verdict.outcome is not Outcome.MODEL_ERROR:
         return verdict
     return replace(verdict, property=NO_MODEL_ERROR.name, doc=NO_MODEL_ERROR.doc)
 
 
-def _is_missed(run: Run, verdict: Verdict) -> bool:
-    """Whether the explorer has been where a run leads that violates a property of all states, and has said nothing."""
-    if verdict.outcome is not Outcome.VIOLATED or verdict.trace is None or run.figures is None:
+def _is_missed(result: Run, verdict: Verdict) -> bool:
+    """Return whether the explorer has searched as deep as an invariant's counterexample without finding one."""
+    if verdict.outcome is not Outcome.VIOLATED or verdict.trace is None or result.figures is None:
         return False
-    is_of_all = any(one.name == verdict.property and one.scope is Scope.ALWAYS for one in state_properties(run.model))
-    is_open = run.verdict(verdict.property).outcome is Outcome.UNKNOWN
-    return is_of_all and is_open and len(verdict.trace) <= run.figures.depth
+    is_invariant = any(p.name == verdict.property and p.scope is Scope.ALWAYS for p in state_properties(result.model))
+    is_open = result.verdict(verdict.property).outcome is Outcome.UNKNOWN
+    return is_invariant and is_open and len(verdict.trace) <= result.figures.depth

@@ -1,4 +1,4 @@
-"""The engine ``bdd``: proofs with decision diagrams, for configurations whose states are too many to be listed."""
+"""The engine ``bdd``: symbolic model checking, for configurations with too many states to enumerate."""
 
 from __future__ import annotations
 
@@ -12,12 +12,11 @@ from conclave.runs.verdict import Run
 
 
 def has_diagrams() -> bool:
-    """Whether OxiDD is installed: it has no wheel for some platforms."""
+    """Return whether OxiDD is installed. It has no wheel for some platforms."""
     return find_spec("oxidd") is not None
 
 
 def demand_diagrams() -> None:
-    """Raise ``UsageError`` unless OxiDD is installed."""
     if not has_diagrams():
         raise UsageError("decision diagrams need the package oxidd: pip install oxidd (without a wheel, it needs Rust)")
 

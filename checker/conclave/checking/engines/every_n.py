@@ -1,4 +1,4 @@
-"""Proofs for every number of nodes, from the same Python that the explorer searches for one."""
+"""The engine ``every-n``: parameterized verification, which proves a property for every number of nodes."""
 
 from __future__ import annotations
 
@@ -32,7 +32,7 @@ REPORT = "This is a bug in Conclave: please report it"
 
 
 class EveryNEngine(Engine):
-    """Proves, or does not know: that a property is violated, instances with few nodes say better."""
+    """Reports "holds" or "unknown". Violations are better found in small instances."""
 
     name = "every-n"
     does = "proves properties for every number of nodes (ignores n=); cannot find violations"
@@ -46,42 +46,42 @@ class EveryNEngine(Engine):
         from conclave.every_n.prover import Prover
         from conclave.smt.solvers import session
 
-        states = [one for one in request.chosen.states if one.is_plain]
-        asked = [one for one in states if one.scope is Scope.ALWAYS]
-        about_ends: list[Property | TemporalProperty] = [one for one in states if one not in asked]
-        about_ends += [one for one, claim in request.chosen.temporal if not is_branching(claim)]
-        if request.option(CERTIFICATE) is not None and len([*asked, *about_ends]) != 1:
+        states = [prop for prop in request.chosen.states if prop.is_plain]
+        invariants = [prop for prop in states if prop.scope is Scope.ALWAYS]
+        liveness: list[Property | TemporalProperty] = [prop for prop in states if prop not in invariants]
+        liveness += [prop for prop, formula in request.chosen.temporal if not is_branching(formula)]
+        if request.option(CERTIFICATE) is not None and len([*invariants, *liveness]) != 1:
             raise UsageError("--certificate is about one property: name it with --property, such as uniqueness")
-        known = [one.name for one in state_properties(request.model)]
-        known += [one.name for one in temporal_properties(request.model)]
-        check_what_lemmas_prove(request.model, known)
-        judge = Judge(self.name, scope_of(request.model))
+        names = [prop.name for prop in state_properties(request.model)]
+        names += [prop.name for prop in temporal_properties(request.model)]
+        check_what_lemmas_prove(request.model, names)
+        builder = Judge(self.name, scope_of(request.model))
         verdicts: list[Verdict] = []
         notes: list[str] = []
         interrupted = False
         try:
             with until(request.deadline), session():
-                prover = Prover(request.model) if asked else None
-                for one in asked:
+                prover = Prover(request.model) if invariants else None
+                for invariant in invariants:
                     assert prover is not None
-                    verdict, more = _decided(prover, one, judge, request)
+                    verdict, proof_notes = _decided(prover, invariant, builder, request)
                     verdicts.append(verdict)
-                    notes += more
-                endings = EndingVerdicts(request, judge, REPORT)
-                for claimed in about_ends:
-                    verdict, more = endings.about(claimed)
+                    notes += proof_notes
+                termination = EndingVerdicts(request, builder, REPORT)
+                for prop in liveness:
+                    verdict, proof_notes = termination.about(prop)
                     verdicts.append(verdict)
-                    notes += more
+                    notes += proof_notes
         except ModelMistake:
             _check_predicates(request)
             raise
         except GaveUp as problem:
             is_late = request.deadline.left == 0
             interrupted = isinstance(problem, Interrupted) and not is_late
-            late = f"out of time after {request.deadline.elapsed:.0f} s; give more with --seconds"
-            why = late if is_late else str(problem)
-            left = [*asked, *about_ends][len(verdicts) :]
-            verdicts += [judge.says(one, Outcome.UNKNOWN, why) for one in left]
+            timeout = f"out of time after {request.deadline.elapsed:.0f} s; give more with --seconds"
+            reason = timeout if is_late else str(problem)
+            undecided = [*invariants, *liveness][len(verdicts) :]
+            verdicts += [builder.says(prop, Outcome.UNKNOWN, reason) for prop in undecided]
         if any(verdict.reason.startswith("no proof found") for verdict in verdicts):
             _check_predicates(request)
         verdicts = _confirmed(request, verdicts)
@@ -101,7 +101,7 @@ class EveryNEngine(Engine):
 
 
 def obstacle(model: Model) -> str | None:
-    """Why nothing can be proved of a model for every number of nodes; None if its rules can be translated."""
+    """Return why the model's rules cannot be translated for every number of nodes, or None if they can."""
     from conclave.every_n.translation.steps import rules_of
     from conclave.smt.solvers import session
 
@@ -114,14 +114,14 @@ def obstacle(model: Model) -> str | None:
 
 
 def scope_of(model: Model) -> str:
-    """How far a proof goes: "all interleavings, every n, at most 1 crash, runs without a model error"."""
+    """Return a text such as "all interleavings, every n, at most 1 crash, runs without a model error"."""
     scope = scope_in_words(model).replace(f"n={model.parameters.get('n')}", "every n", 1)
     files = " in which no client has a second file" if FILES in open_sizes(model) else ""
     return f"{scope}, runs without a model error{files}"
 
 
 def _check_predicates(request: Request) -> None:
-    """Raise the compiler's error about a predicate without a truth value, which explains why there is no proof."""
+    """Raise the compiler's error if a predicate has no truth value, since that explains a failed proof."""
     from conclave.compiler.compile import compile_model
     from conclave.compiler.truth_tests import NoTruthValue
 
@@ -129,57 +129,57 @@ def _check_predicates(request: Request) -> None:
     try:
         with until(request.deadline):
             small = type(model)(**{**model.parameters, "n": 3}) if model.parameters.get("n", 0) > 3 else model
-            compile_model(small, [asked for asked in request.chosen.states if asked.is_plain])
+            compile_model(small, [prop for prop in request.chosen.states if prop.is_plain])
     except (GaveUp, ConclaveError) as problem:  # any other error may be due to this number of nodes
         if isinstance(problem, NoTruthValue):
             raise
 
 
 def _confirmed(request: Request, verdicts: list[Verdict]) -> list[Verdict]:
-    """The verdicts, without those that an instance with few nodes contradicts. Raises ``AuditError``."""
+    """Downgrade to "unknown" the proofs that a small instance refutes. May raise ``AuditError``."""
     from conclave.audit.random_runs import RandomRunAudit
 
-    proved = [one.property for one in verdicts if one.outcome is Outcome.HOLDS]
+    proved = [v.property for v in verdicts if v.outcome is Outcome.HOLDS]
     violated = violated_when_small(request.model, proved) if proved else {}
     if unrefuted := [name for name in proved if name not in violated]:
         states = [prop for prop in request.chosen.states if prop.name in unrefuted]
         RandomRunAudit(request.model, states).confirm(unrefuted, request.deadline.elapsed)
     return [
-        one
-        if one.property not in violated
+        v
+        if v.property not in violated
         else replace(
-            one,
+            v,
             outcome=Outcome.UNKNOWN,
             certificate=None,
-            reason=f"the proof failed its test: {one.property} is violated with n={violated[one.property]}. {REPORT}",
+            reason=f"the proof failed its test: {v.property} is violated with n={violated[v.property]}. {REPORT}",
         )
-        for one in verdicts
+        for v in verdicts
     ]
 
 
-def _decided(prover: Prover, one: Property, judge: Judge, request: Request) -> tuple[Verdict, list[str]]:
-    """The verdict about a property, and what it rests on, in words."""
+def _decided(prover: Prover, prop: Property, builder: Judge, request: Request) -> tuple[Verdict, list[str]]:
+    """Return the verdict on an invariant, and notes on the lemmas that its proof uses."""
     from conclave.every_n.invariants.proof import Gap
     from conclave.every_n.validation.findings import Unchecked, Wrong
 
     started, path = time.perf_counter(), request.option(CERTIFICATE)
-    proof = prover.prove(one.function)
+    proof = prover.prove(prop.function)
     evidence: dict[str, Any] = {"seconds": time.perf_counter() - started}
     if isinstance(proof, Gap):
-        what = f'the lemma "{proof.lemma.said}"' if proof.lemma.said else one.name
-        why = f"no proof found: step {proof.step} may violate {what}, and no lemma rules this out"
-        if state := prover.obstacle(one.function, proof):
-            why += f". Before the step: {state}; all else as it begins. If no run gets there, say why in a @lemma"
-        return judge.says(one, Outcome.UNKNOWN, why, **evidence), []
+        subject = f'the lemma "{proof.lemma.said}"' if proof.lemma.said else prop.name
+        reason = f"no proof found: step {proof.step} may violate {subject}, and no lemma rules this out"
+        if state := prover.obstacle(prop.function, proof):
+            reason += f". Before the step: {state}; all else as it begins. If no run gets there, say why in a @lemma"
+        return builder.says(prop, Outcome.UNKNOWN, reason, **evidence), []
     try:
-        validated = prover.validate(one.function, proof)
+        validated = prover.validate(prop.function, proof)
     except Unchecked as problem:
-        why = f"the proof is not validated: {problem}"
-        return judge.says(one, Outcome.UNKNOWN, why, position=problem.position, **evidence), []
+        reason = f"the proof is not validated: {problem}"
+        return builder.says(prop, Outcome.UNKNOWN, reason, position=problem.position, **evidence), []
     except Wrong as problem:
-        why = f"the proof failed its test: {problem}. {REPORT}"
-        return judge.says(one, Outcome.UNKNOWN, why, position=problem.position, **evidence), []
-    notes = [f"the proof of {one.name} uses the lemma: {lemma}" for lemma in prover.told(proof)]
-    notes.append(f"for {one.name}, {validated}")
-    notes += write_proof(path, request, one.name, partial(prover.certificate, proof))
-    return judge.says(one, Outcome.HOLDS, certificate=path, **evidence), notes
+        reason = f"the proof failed its test: {problem}. {REPORT}"
+        return builder.says(prop, Outcome.UNKNOWN, reason, position=problem.position, **evidence), []
+    notes = [f"the proof of {prop.name} uses the lemma: {lemma}" for lemma in prover.told(proof)]
+    notes.append(f"for {prop.name}, {validated}")
+    notes += write_proof(path, request, prop.name, partial(prover.certificate, proof))
+    return builder.says(prop, Outcome.HOLDS, certificate=path, **evidence), notes

@@ -1,4 +1,4 @@
-"""Every state, then every run: the engine that decides all properties, for as far as the states can be enumerated."""
+"""The engine ``explorer``: explicit-state model checking. It decides all properties if the states can be enumerated."""
 
 from __future__ import annotations
 
@@ -53,7 +53,7 @@ CLUSTER = Option("cluster", "", "search on all machines of a Ray cluster: auto, 
 
 
 class ExplorerEngine(Engine):
-    """The explicit-state explorer, and the temporal engine on what it finds."""
+    """Explores the reachable states, then checks temporal properties on the state graph."""
 
     name = EXPLORER
     does = "explicit-state model checking: all states and all fair runs"
@@ -69,14 +69,14 @@ class ExplorerEngine(Engine):
         if not chances and (request.option(UNTIL) or request.option(UMB)):
             raise UsageError("--until NAME and --umb FILE go with --chances")
         needs_all = bool(request.option(EXHAUSTIVE) or bounds or chances or chosen.errors or chosen.temporal)
-        tell = request.tell
+        on_verdict = request.tell
         try:
             exploration = explore(
                 request,
                 chosen.states,
                 not needs_all,
                 _persistence(request),
-                None if tell is None else lambda found, k: tell(violation_of(found, k)),
+                None if on_verdict is None else lambda search, k: on_verdict(violation_of(search, k)),
                 may_reduce=not (request.option(NO_SYMMETRY) or bounds or chances or has_tables(request.model)),
                 for_graph=bool(chosen.temporal or bounds or chances),
             )
@@ -93,37 +93,36 @@ class ExplorerEngine(Engine):
 
         is_done = False
         try:
-            run = _told(exploration)
+            result = _told(exploration)
             if chosen.temporal or bounds or chances:
                 from conclave.checking.run_verdicts import with_runs
 
-                run = with_runs(exploration, run, bounds, _chances(request) if chances else None)
-            if exploration.is_complete and not has_tables(request.model):  # the steps of actors are Python's own
-                run = replace(run, unreached=audit_search(exploration))
+                result = with_runs(exploration, result, bounds, _chances(request) if chances else None)
+            if exploration.is_complete and not has_tables(request.model):  # the steps of actors are not compiled
+                result = replace(result, unreached=audit_search(exploration))
             warn_of_emptiness(exploration)
-            is_done = exploration.is_over and not run.interrupted
+            is_done = exploration.is_over and not result.interrupted
         finally:
             if exploration.long is not None:
                 exploration.long.close(is_done)
-        assert run.figures is not None
-        forgotten = {} if request.properties else never_asked(type(request.model))
+        assert result.figures is not None
+        unchecked = {} if request.properties else never_asked(type(request.model))
         return replace(
-            run,
-            figures=replace(run.figures, total=request.deadline.elapsed),
-            notes=(*run.notes, *hints(run), *_notes_of(exploration)),
-            left_out={**run.left_out, **chosen.left_out, **forgotten},
+            result,
+            figures=replace(result.figures, total=request.deadline.elapsed),
+            notes=(*result.notes, *hints(result), *_notes_of(exploration)),
+            left_out={**result.left_out, **chosen.left_out, **unchecked},
         )
 
 
 def _chances(request: Request) -> Callable[[RunGraph], Chances]:
-    """What tells how likely it is what was asked about."""
     from conclave.checking.chances import chances_of
 
     return partial(chances_of, until=request.option(UNTIL), umb=request.option(UMB))
 
 
 def _persistence(request: Request) -> Persistence | OnCluster | None:
-    """How the search is to be kept, if it is; raises ``UsageError`` where that was not said in a way that works."""
+    """Return where the search stores its states, if not only in local memory. Raise ``UsageError`` on a conflict."""
     disk, checkpoint = request.option(DISK), request.option(CHECKPOINT)
     every = request.option(CHECKPOINT_EVERY)
     source = Source()
@@ -147,16 +146,16 @@ def _persistence(request: Request) -> Persistence | OnCluster | None:
 
 
 def _told(exploration: Exploration) -> Run:
-    """What a search amounts to; Ctrl-C while that is found out does not keep it back."""
+    """Return the verdicts on state properties. Ctrl-C only skips the choice of the clearest counterexample."""
     from conclave.checking.state_verdicts import run_of
 
     try:
-        run = run_of(exploration)
-        if not run.violated:
-            return run
+        result = run_of(exploration)
+        if not result.violated:
+            return result
         from conclave.counterexamples.clearest import clearest
 
-        return clearest(exploration, run)
+        return clearest(exploration, result)
     except KeyboardInterrupt:
         if exploration.is_late:
             end_alarm()

@@ -1,7 +1,7 @@
-"""Random runs, for models whose states are too many for every other engine: they find mistakes, and prove nothing.
+"""The engine ``simulate``: random runs, for models too large for the other engines. It can only find violations.
 
-The walk is native code (``search/random_walk.py``). A run that violates a property is cut at the first state
-that does, made shorter, and replayed by the reference interpreter before anybody hears of it.
+The walk is native code (``search/random_walk.py``). A violating run is cut at its first bad state, shrunk, and replayed
+by the reference interpreter before it is reported.
 """
 
 from __future__ import annotations
@@ -45,16 +45,14 @@ STEPS = Option("steps", 200, "maximum length of a random run (default: 200)", "K
 SEED = Option("seed", 0, "seed of the random runs (default: 0)", "K", int)
 
 _PAUSE = 0.1
-"""Seconds between two reports of progress."""
 _BYTES = 16
-"""Of memory for each step of a run, about."""
 _EFFORT = 1_000_000
 _THOROUGH = 100
-"""A run is made shorter with about so many steps, and with so many times its own."""
+"""Shrinking a run may take about ``_SHRINK_STEPS + _SHRINK_FACTOR * length`` steps."""
 
 
 class Simulation:
-    """Random runs of a model, and what they tell of its properties."""
+    """Performs random runs of a model and collects the violations."""
 
     def __init__(self, request: Request, native: Native) -> None:
         self.request, self.native, self.properties = request, native, request.chosen.states
@@ -71,32 +69,30 @@ class Simulation:
         self._rate = Rate(self._reported)
 
     def go(self, runs: int | None) -> None:
-        """Make so many runs, or any number, unless all that was asked is decided before."""
-        asked = {one for one in self.properties if one.name not in self.left_out}
-        if self.request.chosen.errors or not asked:
-            asked.add(NO_MODEL_ERROR)
-        while self.runs != runs and asked - self.found.keys():
+        """Perform ``runs`` runs (None: no limit), or fewer if all requested properties are decided."""
+        requested = {prop for prop in self.properties if prop.name not in self.left_out}
+        if self.request.chosen.errors or not requested:
+            requested.add(NO_MODEL_ERROR)
+        while self.runs != runs and requested - self.found.keys():
             self._run()
 
     def verdicts(self) -> Iterator[Verdict]:
-        """What is known of each property: a violation, or nothing."""
-        nothing = f"no violation in {grouped(self.runs)} {self._kind.format('' if self.runs == 1 else 's')}"
-        for one in (NO_MODEL_ERROR, *self.properties):
-            if one.name not in self.left_out:
-                yield self.found.get(one, self._judge.says(one, Outcome.UNKNOWN, nothing))
+        reason = f"no violation in {grouped(self.runs)} {self._kind.format('' if self.runs == 1 else 's')}"
+        for prop in (NO_MODEL_ERROR, *self.properties):
+            if prop.name not in self.left_out:
+                yield self.found.get(prop, self._judge.says(prop, Outcome.UNKNOWN, reason))
 
     def notes(self) -> Iterator[str]:
-        """How much was done, and how often each rule was taken."""
         rules = self.request.model.rules
-        taken = self._walker.taken[: len(rules)]  # the others lead beyond the horizon
+        taken = self._walker.taken[: len(rules)]  # the remaining labels cross the horizon
         seconds = f"{self.request.deadline.elapsed:.2f} s in all"
         yield f"{plural(self.runs, 'random run')}, {plural(sum(taken), 'step')}, {seconds}"
         if any(taken):
             counts = [f"{rule.name} {grouped(count)}" for rule, count in zip(rules, taken, strict=False) if count]
             yield f"steps by rule: {', '.join(counts)}"
-        possible = {instance.rule for instance in self.native.system.instances}
+        instantiated = {instance.rule for instance in self.native.system.instances}
         for number, rule in enumerate(rules):
-            if not taken[number] and (number in possible or not belongs_to_environment(rule)):
+            if not taken[number] and (number in instantiated or not belongs_to_environment(rule)):
                 yield f"{rule.name} was never taken: nothing was checked about it"
 
     def _run(self) -> None:
@@ -107,48 +103,47 @@ class Simulation:
         ends = dict(zip(self.properties, walker.seen.first.tolist(), strict=False))
         if failed:
             ends[NO_MODEL_ERROR] = walker.length
-        for one, end in ends.items():
-            if end >= 0 and one not in self.found:
-                self._refute(one, start, walker.path(end))
+        for prop, end in ends.items():
+            if end >= 0 and prop not in self.found:
+                self._refute(prop, start, walker.path(end))
 
-    def _refute(self, one: Property, start: State, path: Labels) -> None:
-        """Keep and tell what a run says of a property, once the interpreter has seen it, too."""
-        trace = self._trace(start, self._shortened(one, start, path), one is NO_MODEL_ERROR)
+    def _refute(self, prop: Property, start: State, path: Labels) -> None:
+        trace = self._trace(start, self._shortened(prop, start, path), prop is NO_MODEL_ERROR)
         if trace.fault is None:
-            verdict = refuted(self._judge, one, trace)
+            verdict = refuted(self._judge, prop, trace)
         else:
-            verdict = self._judge.failed(one, trace.fault, trace)
-        self.found[one] = verdict
+            verdict = self._judge.failed(prop, trace.fault, trace)
+        self.found[prop] = verdict
         if self.request.tell is not None:
             self.request.tell(verdict)
 
-    def _shortened(self, one: Property, start: State, path: Labels) -> Labels:
-        """The path without steps that it does not take to refute a property: first large parts, at last single ones."""
+    def _shortened(self, prop: Property, start: State, path: Labels) -> Labels:
+        """Shrink a counterexample by deleting chunks of steps of decreasing size, as in delta debugging."""
         import numpy as np
 
         walker, words = Walker(self.native, self.properties, len(path)), self._words(start)
-        effort, size = _EFFORT + _THOROUGH * len(path), len(path) // 2
-        while size and effort > 0:
-            before, first = len(path), 0
-            while first < len(path) and effort > 0:
-                effort -= len(path)
+        budget, size = _EFFORT + _THOROUGH * len(path), len(path) // 2
+        while size and budget > 0:
+            old_length, first = len(path), 0
+            while first < len(path) and budget > 0:
+                budget -= len(path)
                 try:
                     failed = walker.along(words, np.delete(path, slice(first, first + size)))
                 except GaveUp:
                     return path
-                if one is NO_MODEL_ERROR:
+                if prop is NO_MODEL_ERROR:
                     end = walker.length if failed else -1
                 else:
-                    end = int(walker.seen.first[self.properties.index(one)])
+                    end = int(walker.seen.first[self.properties.index(prop)])
                 if end >= 0:
                     path = walker.path(end)
                 else:
                     first += size
-            size = 1 if size == 1 and len(path) < before else size // 2
+            size = 1 if size == 1 and len(path) < old_length else size // 2
         return path
 
     def _trace(self, start: State, path: Labels, fails: bool) -> Trace:
-        """The run as the interpreter makes it, with a step at its end that goes wrong if there is to be one."""
+        """Replay ``path`` in the interpreter. If ``fails`` is set, append a step that causes a model error."""
         model, system = self.native.system.model, self.native.system
         interpreter, state, steps = Interpreter(model), start, list[Step]()
         for label in path.tolist():
@@ -158,10 +153,10 @@ class Simulation:
                 raise ReplayError(f"step {len(steps)} of a random run, {steps[-1]}, is not possible")
             state = outcome.state
         if fails:
-            wrong = [outcome.step for outcome in interpreter.outcomes(state) if outcome.fault is not None]
-            if not wrong:
+            failing = [outcome.step for outcome in interpreter.outcomes(state) if outcome.fault is not None]
+            if not failing:
                 raise ReplayError("a random run ends in a model error where the interpreter finds none")
-            steps.append(wrong[0])
+            steps.append(failing[0])
         return replay(model, start, steps)
 
     def _pause(self) -> None:
@@ -181,13 +176,13 @@ class Simulation:
                 limit=request.memory,
                 rate=self._rate.at(now, steps),
                 seconds=request.deadline.elapsed,
-                violated=tuple(one.name for one in self.found if not one.is_witness),
+                violated=tuple(prop.name for prop in self.found if not prop.is_witness),
             )
         )
 
 
 class SimulateEngine(Engine):
-    """Violations are real ones; that there are none is never said."""
+    """Finds real violations, and never reports that a property holds."""
 
     name = "simulate"
     does = "random runs, for models that are too large for the others: finds violations, proves nothing"

@@ -1,4 +1,4 @@
-"""The engines ``bmc``, ``pdr`` and ``induction``: Z3 or a SAT solver decides, and the interpreter confirms its runs."""
+"""The engines ``bmc``, ``pdr`` and ``induction``. A SAT or SMT solver decides; the interpreter replays its runs."""
 
 from __future__ import annotations
 
@@ -55,7 +55,7 @@ CERTIFICATE = Option[Path | None](
 
 @dataclass(frozen=True)
 class Asked:
-    """Properties of the states of a model, and who is asked about them. growing: see ``growing_counters.py``."""
+    """The state properties of a model, a method, and its solvers. For ``growing``, see ``growing_counters.py``."""
 
     model: Model
     states: tuple[Property, ...]
@@ -69,19 +69,18 @@ class Asked:
         return (self.engines if self.growing is None else self.growing.engines).system
 
     def model_of(self, result: SymbolicResult) -> Model:
-        """The model in which the run of a result is replayed."""
         return self.model if result.is_lowered else self.engines.system.model
 
 
 FIRST_DEPTHS = (3, 6)
-"""To these depths all properties are searched before one is searched farther."""
+"""All properties are searched to these depths before any is searched deeper."""
 
 
 class SymbolicEngine(Engine):
-    """What the engines that use Z3 have in common; ``name`` is the method.
+    """Base class of the solver engines; ``name`` selects the method.
 
-    Each answers one property after the other, and shares out the time that is left among those. Bounded search looks
-    for lassos that violate temporal properties of linear time; others are left to the explorer.
+    The properties are checked in turn and share the remaining time. Bounded model checking also searches for lassos
+    that violate LTL properties. Other temporal properties are left to the explorer.
     """
 
     options: ClassVar[tuple[Option[Any], ...]] = (DEPTH, CERTIFICATE)
@@ -102,12 +101,12 @@ class SymbolicEngine(Engine):
         with until(request.deadline), feasible(request.model, states, request.deadline):
             growing = _growing(request.model, states) if self.name == BOUNDED else None
             engines = _engines_for(request.model, states)
-            asked = Asked(request.model, states, self.name, engines, growing)
-            _ = asked.system
-        return asked
+            query = Asked(request.model, states, self.name, engines, growing)
+            _ = query.system
+        return query
 
     def stages(self, request: Request, full: Effort) -> list[tuple[str, Effort]]:
-        """The methods that all unknown properties go through, one after the other, and with which effort."""
+        """Return the sequence of methods, with their effort, that is tried on each undecided property."""
         return [(self.name, full)]
 
     def _answer(self, request: Request, solvers: ExitStack) -> Run:
@@ -115,47 +114,47 @@ class SymbolicEngine(Engine):
 
         chosen, certificate, states = request.chosen, request.option(CERTIFICATE), _states_of(request)
         if certificate is not None and (len(states) != 1 or chosen.temporal):
-            names = ", ".join(one.name for one in states)
+            names = ", ".join(prop.name for prop in states)
             raise UsageError(f"--certificate is about one property: name it with --property, one of: {names}")
         try:
-            together = self.prepare(request)
+            query = self.prepare(request)
         except GaveUp as problem:
             return not_compiled(request, self.name, problem)
-        engines, growing, system = together.engines, together.growing, together.system
+        engines, growing, system = query.engines, query.growing, query.system
         for used in (engines, *([] if growing is None else [growing.engines])):
             solvers.callback(used.release)
-        formulas = {one: claim for one, claim in chosen.temporal if self.decides(claim)}
+        formulas = {prop: formula for prop, formula in chosen.temporal if self.decides(formula)}
         left_out = {**chosen.left_out, **left_out_of(states, system)}
-        every: list[Property | TemporalProperty] = [*states, *formulas]
-        asked = {one.name: one for one in every if one.name not in left_out}
-        judge = Judge(self.name, scope_in_words(request.model))
-        verdicts = {name: judge.says(one, Outcome.UNKNOWN, "interrupted") for name, one in asked.items()}
+        props: list[Property | TemporalProperty] = [*states, *formulas]
+        by_name = {prop.name: prop for prop in props if prop.name not in left_out}
+        builder = Judge(self.name, scope_in_words(request.model))
+        verdicts = {name: builder.says(prop, Outcome.UNKNOWN, "interrupted") for name, prop in by_name.items()}
         notes: list[str] = []
         audit = RandomRunAudit(system, states)
         stages = self.stages(request, _full_effort(request))
-        for name, method, effort in _turns(request, stages, verdicts, {one.name for one in states}):
-            one = asked[name]
-            if isinstance(one, Property):
-                by = replace(together, method=method, growing=growing if method == BOUNDED else None)
-                verdict, found = state_verdict(by, states.index(one), effort)
-                if method != self.name and verdict.outcome is Outcome.UNKNOWN and not found.interrupted:
-                    continue  # what is told is how far the engine's own method came
+        for name, method, effort in _turns(request, stages, verdicts, {p.name for p in states}):
+            prop = by_name[name]
+            if isinstance(prop, Property):
+                staged = replace(query, method=method, growing=growing if method == BOUNDED else None)
+                verdict, result = state_verdict(staged, states.index(prop), effort)
+                if method != self.name and verdict.outcome is Outcome.UNKNOWN and not result.interrupted:
+                    continue  # report how far the engine's own method got
             else:
-                verdict, found = lasso_verdict(together, one, formulas[one], effort)
-            if found.outcome is Outcome.HOLDS:
+                verdict, result = lasso_verdict(query, prop, formulas[prop], effort)
+            if result.outcome is Outcome.HOLDS:
                 audit.confirm([name], request.deadline.elapsed)
-            if found.interrupted and request.deadline.left == 0:
+            if result.interrupted and request.deadline.left == 0:
                 verdict = replace(verdict, reason=f"out of time after {request.deadline.elapsed:.0f} s")
-            elif verdict.reason.startswith("out of time"):  # the seconds in it are those of the last stage
+            elif verdict.reason.startswith("out of time"):  # the reason counts only the seconds of the last stage
                 _, comma, so_far = verdict.reason.partition(", ")
                 verdict = replace(verdict, reason=f"out of time after {request.deadline.elapsed:.0f} s{comma}{so_far}")
-            if certificate is not None and isinstance(one, Property):
-                verdict, note = _certified(certificate, request, engines, one, verdict, found)
+            if certificate is not None and isinstance(prop, Property):
+                verdict, note = _certified(certificate, request, engines, prop, verdict, result)
                 notes.append(note)
             verdicts[name] = verdict
             if request.tell is not None and verdict.outcome is not Outcome.UNKNOWN:
                 request.tell(verdict)
-            if found.interrupted and request.deadline.left != 0:
+            if result.interrupted and request.deadline.left != 0:
                 break
         notes.append(f"{request.deadline.elapsed:.2f} s in all")
         return Run(
@@ -164,7 +163,7 @@ class SymbolicEngine(Engine):
             shown_parameters(request.model),
             tuple(verdicts.values()),
             notes=tuple(notes),
-            interrupted=any(one.reason.startswith("interrupted") for one in verdicts.values()),
+            interrupted=any(verdict.reason.startswith("interrupted") for verdict in verdicts.values()),
             left_out=left_out,
         )
 
@@ -186,24 +185,24 @@ def _full_effort(request: Request) -> Effort:
 
 
 def _turns(
-    request: Request, stages: Sequence[tuple[str, Effort]], verdicts: Mapping[str, Verdict], of_states: Collection[str]
+    request: Request, stages: Sequence[tuple[str, Effort]], verdicts: Mapping[str, Verdict], safety: Collection[str]
 ) -> Iterator[tuple[str, str, Effort]]:
-    """Which property is asked next, of which method and with which effort, as long as there are unknown ones.
+    """Yield (property, method, effort) for each stage and undecided property. ``safety`` names the state properties.
 
-    The time that is left is shared with the later stages of bounded search; other methods get what these leave.
+    Time is reserved for later stages of bounded model checking. Other methods get only what those leave unused.
     """
     for number, (method, effort) in enumerate(stages, 1):
-        unknown = (name for name, one in verdicts.items() if one.outcome is Outcome.UNKNOWN)
-        waiting = [name for name in unknown if method == BOUNDED or name in of_states]
-        later = len(waiting) * sum(other == BOUNDED for other, _ in stages[number:])
+        unknown = (name for name, v in verdicts.items() if v.outcome is Outcome.UNKNOWN)
+        waiting = [name for name in unknown if method == BOUNDED or name in safety]
+        later = len(waiting) * sum(m == BOUNDED for m, _ in stages[number:])
         for k, name in enumerate(waiting):
-            left = request.deadline.left
-            yield name, method, replace(effort, seconds=None if left is None else left / (len(waiting) - k + later))
+            budget = request.deadline.left
+            yield name, method, replace(effort, seconds=None if budget is None else budget / (len(waiting) - k + later))
 
 
 @lru_cache(maxsize=1)
 def _engines_for(model: Model, states: tuple[Property, ...]) -> SymbolicEngines:
-    """The engines for a model and properties of its states; several are often asked one after the other."""
+    """Return the solvers for a model. They are cached because several engines often check the same model in turn."""
     from conclave.compiler.compile import compile_model
     from conclave.smt.symbolic_engines import SymbolicEngines
 
@@ -212,61 +211,61 @@ def _engines_for(model: Model, states: tuple[Property, ...]) -> SymbolicEngines:
 
 @lru_cache(maxsize=1)
 def _growing(model: Model, states: tuple[Property, ...]) -> GrowingCounters | None:
-    """The same for a model with counters, which grow."""
     from conclave.checking.growing_counters import GrowingCounters
 
     return GrowingCounters(model, states) if model.counting else None
 
 
-def _checked(asked: Asked, k: int, effort: Effort) -> tuple[SymbolicResult, str]:
-    """What a method says about the k-th property, and the horizon up to where; first with counters that grow."""
+def _checked(query: Asked, k: int, effort: Effort) -> tuple[SymbolicResult, str]:
+    """Check property ``k``, first with growing counters. Return the result and the horizon that limits it."""
     from conclave.smt.result import SymbolicResult
 
-    engines, one = asked.engines, asked.states[k]
-    if asked.growing is not None:
+    engines, prop = query.engines, query.states[k]
+    if query.growing is not None:
         started = time.perf_counter()
-        found = asked.growing.check(k, one, effort, lambda: engines.goal(engines.system.predicates[k], one.scope))
-        if effort.rounds_only and found is None:
-            found = SymbolicResult(Outcome.UNKNOWN, "runs come to the bounds of counters that grow")
-        if found is not None and (found.outcome is not Outcome.UNKNOWN or found.interrupted or effort.rounds_only):
-            return found, " and ".join(engines.system.horizon) if found.listed else ""
-        left = None if effort.seconds is None else max(0.0, effort.seconds - (time.perf_counter() - started))
-        effort = replace(effort, seconds=left)
-    found = engines.check(engines.system.predicates[k], one.scope, asked.method, effort)
-    return found, " and ".join(engines.system.horizon)
+        result = query.growing.check(k, prop, effort, lambda: engines.goal(engines.system.predicates[k], prop.scope))
+        if effort.rounds_only and result is None:
+            result = SymbolicResult(Outcome.UNKNOWN, "runs come to the bounds of counters that grow")
+        if result is not None and (result.outcome is not Outcome.UNKNOWN or result.interrupted or effort.rounds_only):
+            return result, " and ".join(engines.system.horizon) if result.listed else ""
+        remaining = None if effort.seconds is None else max(0.0, effort.seconds - (time.perf_counter() - started))
+        effort = replace(effort, seconds=remaining)
+    result = engines.check(engines.system.predicates[k], prop.scope, query.method, effort)
+    return result, " and ".join(engines.system.horizon)
 
 
-def state_verdict(asked: Asked, k: int, effort: Effort) -> tuple[Verdict, SymbolicResult]:
-    """What a method says about the k-th property of states of a system, its run confirmed by the interpreter."""
+def state_verdict(query: Asked, k: int, effort: Effort) -> tuple[Verdict, SymbolicResult]:
+    """Decide state property ``k``. The interpreter confirms a counterexample."""
     from conclave.runs.refutation import refuted
     from conclave.runs.replay import ReplayError, replay
 
-    started, model, one, method = time.perf_counter(), asked.model, asked.states[k], asked.method
-    found, horizon = _checked(asked, k, effort)
-    how = f"by Z3 and a list of {grouped(found.listed)} states" if found.listed else "by Z3"
-    if found.method and not found.listed and found.outcome is not Outcome.UNKNOWN:
-        how = f"by {found.method}"
-    judge = Judge(method, f"{scope_in_words(model)}, {how}", found.is_shortest, horizon)
-    says_nothing = found.outcome is Outcome.HOLDS and asked.engines.system.predicates[k].is_always_true
-    vacuous = one.lacking.what if says_nothing and one.lacking is not None else None
-    verdict = judge.says(one, found.outcome, found.reason, vacuous=vacuous)
-    if found.initial is not None:
-        trace = replay(asked.model_of(found), found.initial, found.steps)
+    started, model, prop, method = time.perf_counter(), query.model, query.states[k], query.method
+    result, horizon = _checked(query, k, effort)
+    by_method = f"by Z3 and a list of {grouped(result.listed)} states" if result.listed else "by Z3"
+    if result.method and not result.listed and result.outcome is not Outcome.UNKNOWN:
+        by_method = f"by {result.method}"
+    builder = Judge(method, f"{scope_in_words(model)}, {by_method}", result.is_shortest, horizon)
+    is_trivial = result.outcome is Outcome.HOLDS and query.engines.system.predicates[k].is_always_true
+    vacuous = prop.lacking.what if is_trivial and prop.lacking is not None else None
+    verdict = builder.says(prop, result.outcome, result.reason, vacuous=vacuous)
+    if result.initial is not None:
+        trace = replay(query.model_of(result), result.initial, result.steps)
         if trace.fault is not None:
-            verdict = judge.failed(one, trace.fault, trace)
+            verdict = builder.failed(prop, trace.fault, trace)
         else:
-            verdict = refuted(judge, one, trace)
-            if found.outcome is Outcome.MODEL_ERROR and verdict.outcome is not Outcome.MODEL_ERROR:
-                raise ReplayError(f"{method} reports a model error of {one.name}; the interpreter does not")
-    return replace(verdict, depth=found.depth, seconds=time.perf_counter() - started), found
+            verdict = refuted(builder, prop, trace)
+            if result.outcome is Outcome.MODEL_ERROR and verdict.outcome is not Outcome.MODEL_ERROR:
+                raise ReplayError(f"{method} reports a model error of {prop.name}; the interpreter does not")
+    return replace(verdict, depth=result.depth, seconds=time.perf_counter() - started), result
 
 
 def lasso_verdict(
-    asked: Asked, one: TemporalProperty, claim: Formula, effort: Effort
+    query: Asked, prop: TemporalProperty, formula: Formula, effort: Effort
 ) -> tuple[Verdict, SymbolicResult]:
-    """What bounded search says about a property of linear time, its lasso confirmed by the interpreter.
+    """Decide an LTL property by bounded model checking. The interpreter confirms a lasso.
 
-    Raises ``ModelMistake`` where the formula says something that cannot be decided.
+    The formula is first checked on the states in which runs may end; then comes the search for a lasso. Raise
+    ``ModelMistake`` if the formula cannot be decided.
     """
     from conclave.checking.finite_runs import Resting
     from conclave.checking.temporal_verdicts import mistakes_of, violated
@@ -275,78 +274,83 @@ def lasso_verdict(
     from conclave.liveness.step_names import is_named
     from conclave.runs.replay import ReplayError, replay
 
-    started, model = time.perf_counter(), asked.model
-    with mistakes_of(one):
-        claim = resolved(model, claim)
+    started, model = time.perf_counter(), query.model
+    with mistakes_of(prop):
+        formula = resolved(model, formula)
         half = effort if effort.seconds is None else replace(effort, seconds=effort.seconds / 2)
-        if asked.growing is not None:
-            by_ends = asked.growing.decide_by_ends(claim, half)
+        if query.growing is not None:
+            by_ends = query.growing.decide_by_ends(formula, half)
         else:
-            by_ends = asked.engines.decide_by_ends(Resting(asked.engines.system, claim).predicate, half)
+            by_ends = query.engines.decide_by_ends(Resting(query.engines.system, formula).predicate, half)
     cut = (
         ""
-        if asked.growing is not None and not (by_ends and by_ends.listed)
-        else " and ".join(asked.engines.system.horizon)
+        if query.growing is not None and not (by_ends and by_ends.listed)
+        else " and ".join(query.engines.system.horizon)
     )
-    judge = Judge(BOUNDED, f"{scope_in_words(model)}, by Z3", horizon=cut)
+    builder = Judge(BOUNDED, f"{scope_in_words(model)}, by Z3", horizon=cut)
 
-    def verdict_of(found: SymbolicResult) -> tuple[Verdict, SymbolicResult]:
-        verdict = judge.says(one, found.outcome, found.reason)
-        if found.initial is not None:
+    def verdict_of(result: SymbolicResult) -> tuple[Verdict, SymbolicResult]:
+        verdict = builder.says(prop, result.outcome, result.reason)
+        if result.initial is not None:
             verdict = violated(
-                verdict, replay(asked.model_of(found), found.initial, found.steps, found.loop_start), one, claim
+                verdict, replay(query.model_of(result), result.initial, result.steps, result.loop_start), prop, formula
             )
-        return replace(verdict, depth=found.depth, seconds=time.perf_counter() - started), found
+        return replace(verdict, depth=result.depth, seconds=time.perf_counter() - started), result
 
-    if by_ends is not None and by_ends.outcome is Outcome.HOLDS and cut and not _owes_nothing_there(asked, claim, half):
+    if (
+        by_ends is not None
+        and by_ends.outcome is Outcome.HOLDS
+        and cut
+        and not _owes_nothing_there(query, formula, half)
+    ):
         reason = f"runs may get to the horizon without what is owed; use --engine {EXPLORER}"
         return verdict_of(replace(by_ends, outcome=Outcome.UNKNOWN, reason=reason))
     if by_ends is not None and (by_ends.outcome in (Outcome.HOLDS, Outcome.VIOLATED) or by_ends.interrupted):
-        with suppress(ReplayError):  # what follows from the end of a run may have come before
+        with suppress(ReplayError):  # the run may have satisfied the formula before its final state
             return verdict_of(by_ends)
     if by_ends is not None and effort.rounds_only:
         return verdict_of(replace(by_ends, outcome=Outcome.UNKNOWN, initial=None))
-    engines = asked.engines
-    if effort.known_depth is not None:  # a lasso may take each state on the way and each in its loop
+    engines = query.engines
+    if effort.known_depth is not None:  # a lasso may visit every state once in its prefix and once in its loop
         effort = replace(effort, depth=2 * effort.depth + 2)
-    with mistakes_of(one):
-        within = away_from_horizon(claim) if engines.system.horizon else claim
-        found = engines.find_lasso(within, partial(is_named, model), replace(effort, seconds=half.seconds))
-    judge = replace(judge, horizon=" and ".join(engines.system.horizon))
-    return verdict_of(found)
+    with mistakes_of(prop):
+        guarded = away_from_horizon(formula) if engines.system.horizon else formula
+        result = engines.find_lasso(guarded, partial(is_named, model), replace(effort, seconds=half.seconds))
+    builder = replace(builder, horizon=" and ".join(engines.system.horizon))
+    return verdict_of(result)
 
 
-def _owes_nothing_there(asked: Asked, claim: Formula, effort: Effort) -> bool:
-    """Whether a formula holds also of the runs that the horizon cuts off, if they stay as they are there."""
+def _owes_nothing_there(query: Asked, formula: Formula, effort: Effort) -> bool:
+    """Return whether the formula also holds for runs cut off by the horizon, if they stutter there forever."""
     from conclave.checking.finite_runs import Resting
     from conclave.liveness.obligations import obligations
 
-    ends_well = Resting(asked.engines.system, claim, ends_at_horizon=True).predicate
-    return not obligations(claim) or asked.engines.decide_by_ends(ends_well, effort).outcome is Outcome.HOLDS
+    ends_well = Resting(query.engines.system, formula, ends_at_horizon=True).predicate
+    return not obligations(formula) or query.engines.decide_by_ends(ends_well, effort).outcome is Outcome.HOLDS
 
 
 def _certified(
-    path: Path, request: Request, engines: SymbolicEngines, one: Property, verdict: Verdict, found: SymbolicResult
+    path: Path, request: Request, engines: SymbolicEngines, prop: Property, verdict: Verdict, result: SymbolicResult
 ) -> tuple[Verdict, str]:
-    """The verdict with its certificate, if there is one to write, and a note of that."""
+    """Write the certificate if there is one. Return the updated verdict and a note for the user."""
     from conclave.checking.certificates import write_certificate
 
-    goal = partial(engines.goal, engines.system.predicates[0], one.scope)
-    missing = write_certificate(path, request.name, request.model, one, goal, found)
+    goal = partial(engines.goal, engines.system.predicates[0], prop.scope)
+    missing = write_certificate(path, request.name, request.model, prop, goal, result)
     return (verdict, missing) if missing else (replace(verdict, certificate=path), f"the certificate is in {path}")
 
 
 class BoundedSearchEngine(SymbolicEngine):
-    """Bounded model checking in rounds: violations that are many steps away, and proofs where all runs end."""
+    """Bounded model checking in rounds of steps. It finds deep violations, and proofs if all runs end."""
 
     name = BOUNDED
     does = "bounded model checking: all runs of up to --depth rounds of steps, with Z3 or CaDiCaL"
     options = (*SymbolicEngine.options, TRY_PROOFS)
 
     def stages(self, request: Request, full: Effort) -> list[tuple[str, Effort]]:
-        """A small depth for all properties first, so that none has to wait for what is hard about others."""
-        first = [one for one in FIRST_DEPTHS if one < full.depth and not full.wants_invariant]
-        stages = [*((BOUNDED, replace(full, depth=one, rounds_only=True)) for one in first), (BOUNDED, full)]
+        """Start with small depths, so that a hard property does not delay the others."""
+        depths = [k for k in FIRST_DEPTHS if k < full.depth and not full.wants_invariant]
+        stages = [*((BOUNDED, replace(full, depth=k, rounds_only=True)) for k in depths), (BOUNDED, full)]
         if request.option(TRY_PROOFS):
             stages.insert(1, (INDUCTION, replace(full, is_quick=True)))
             stages.append((INDUCTION, full))
@@ -354,7 +358,7 @@ class BoundedSearchEngine(SymbolicEngine):
 
 
 class ReachabilityEngine(SymbolicEngine):
-    """Property-directed reachability; other methods take turns with it (``smt/portfolio.py``)."""
+    """Property-directed reachability, alternating with other methods (``smt/portfolio.py``)."""
 
     name = REACHABILITY
     does = "property-directed reachability (IC3/PDR) by Z3's Spacer: an inductive invariant, or a violation"
@@ -362,7 +366,7 @@ class ReachabilityEngine(SymbolicEngine):
 
 
 class InductionEngine(SymbolicEngine):
-    """k-induction; other methods take turns with it (``smt/portfolio.py``)."""
+    """k-induction, alternating with other methods (``smt/portfolio.py``)."""
 
     name = INDUCTION
     does = "k-induction with Z3, helped by the model's lemmas; k is at most --depth"

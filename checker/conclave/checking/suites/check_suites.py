@@ -1,4 +1,4 @@
-"""Check suites: every configuration, in as many processes as there are cores, reported as they end."""
+"""Checks the configurations of suites in parallel, in one process per core or on a cluster."""
 
 from __future__ import annotations
 
@@ -32,18 +32,19 @@ from conclave.runs.choose import choose
 from conclave.runs.request import Request
 
 START = "fork" if sys.platform.startswith("linux") else "spawn"
-"""How processes are started."""
 
 _KILLED = "its process was killed, by the system if memory was short: give less with --memory"
 
 
 @dataclass(frozen=True)
 class Plan:
-    """How configurations are to be checked.
+    """Options for checking configurations.
 
-    memory: bytes, for all searches at once; on a cluster for those on one machine, with 0 for most of what it has.
-    properties: names, or none for all. engines: those that are asked besides the explorer, and the seconds that they
-    may take for a configuration. cluster: the address of one whose machines do the work, in place of this machine.
+    memory: bytes for all concurrent searches. On a cluster this is per machine, and 0 means most of its memory.
+    properties: the names to check; empty for all.
+    engines: the engines that cross-check the explorer.
+    seconds: their time limit per configuration.
+    cluster: the address of a Ray cluster to run on, or "" for this machine.
     """
 
     memory: int
@@ -54,15 +55,15 @@ class Plan:
     cluster: str = ""
 
 
-def check_one(configuration: Configuration, plan: Plan) -> Checked:
-    """Check one configuration and compare; mistakes of the author are part of the result."""
+def check_one(configuration: Configuration, options: Plan) -> Checked:
+    """Check one configuration against its expectations. Usage errors and invalid models become part of the result."""
     try:
         request = Request(
             model_of(configuration),
             configuration.model,
-            plan.properties,
-            plan.memory,
-            threads=plan.threads,
+            options.properties,
+            options.memory,
+            threads=options.threads,
             options={
                 "bounds": configuration.bounds is not None,
                 "chances": configuration.chances is not None,
@@ -71,34 +72,34 @@ def check_one(configuration: Configuration, plan: Plan) -> Checked:
             },
             has_company=True,
         )
-        run = ask(request if configuration.engine == EXPLORER else replace(request, options={}), configuration.engine)
-        checked = compare(configuration, run, plan.properties)
-        if not plan.engines or checked.interrupted:
+        res = ask(request if configuration.engine == EXPLORER else replace(request, options={}), configuration.engine)
+        checked = compare(configuration, res, options.properties)
+        if not options.engines or checked.interrupted:
             return checked
         from conclave.checking.suites.cross_check import opinions_on
 
-        return compare_opinions(checked, *opinions_on(run, plan.engines, plan.seconds, plan.memory))
+        return compare_opinions(checked, *opinions_on(res, options.engines, options.seconds, options.memory))
     except (UsageError, ModelMistake) as mistake:
         return Checked(configuration, None, (), str(mistake), position=getattr(mistake, "position", None))
 
 
 def demand_properties(configurations: Sequence[Configuration], names: Sequence[str]) -> None:
-    """Raise ``UsageError`` for properties that none of the models has."""
+    """Raise ``UsageError`` unless one of the models has the named properties."""
     problem: UsageError | None = None
-    for one in {one.model: one for one in configurations}.values() if names else ():
+    for config in {config.model: config for config in configurations}.values() if names else ():
         try:
-            choose(model_of(one), names)
+            choose(model_of(config), names)
             return
         except UsageError as mistake:
             problem = mistake
-        except ModelMistake:  # told when the configuration is checked
+        except ModelMistake:  # reported when the configuration is checked
             return
     if problem is not None:
         raise problem
 
 
 def model_of(configuration: Configuration) -> Model:
-    """The model of a configuration, with its parameters; raises ``UsageError`` or ``ModelMistake`` for none."""
+    """Return the bound model of a configuration. May raise ``UsageError`` or ``ModelMistake``."""
     model = find_model(configuration.model)
     parameters = parameters_of_table(model, configuration.parameters)
     ignored: list[ModelWarning] = []
@@ -107,7 +108,7 @@ def model_of(configuration: Configuration) -> Model:
             bound = bind(model, parameters)
             break
         except NoEffect as refusal:
-            if not configuration.sizes:  # what is recorded goes on working: 2360ba6 accepted such parameters
+            if not configuration.sizes:  # keep recorded suites working: release 2360ba6 accepted such parameters
                 raise
             del parameters[refusal.parameter]
             place = Position(str(configuration.suite.resolve()), configuration.line, 1)
@@ -117,76 +118,76 @@ def model_of(configuration: Configuration) -> Model:
     return bound
 
 
-def check_all(configurations: Sequence[Configuration], plan: Plan, processes: int | None = None) -> Iterator[Checked]:
-    """Check configurations, in the order given. ``processes``: at most so many at once (all cores by default).
+def check_all(configurations: Sequence[Configuration], opts: Plan, processes: int | None = None) -> Iterator[Checked]:
+    """Yield the results in the given order, using at most ``processes`` processes (default: all cores).
 
-    Raises ``KeyboardInterrupt`` where somebody interrupts it before the last one.
+    Raise ``KeyboardInterrupt`` if a configuration other than the last is interrupted.
     """
-    if plan.cluster:
-        yield from _check_on_cluster(configurations, plan)
+    if opts.cluster:
+        yield from _check_on_cluster(configurations, opts)
         return
     count = min(processes or usable_cores(), len(configurations))
     if count <= 1:
-        for left, one in zip(range(len(configurations) - 1, -1, -1), configurations, strict=True):
-            checked = check_one(one, plan)
+        for remaining, config in zip(range(len(configurations) - 1, -1, -1), configurations, strict=True):
+            checked = check_one(config, opts)
             yield checked
-            if left and checked.interrupted:
+            if remaining and checked.interrupted:
                 raise KeyboardInterrupt
         return
-    is_passed_on = [_can_pass_on(one) for one in configurations]  # loads once, for all processes, what is in a file now
-    shared = replace(plan, memory=plan.memory // count)
+    is_remote = [_can_pass_on(c) for c in configurations]  # also loads each model once, before forking
+    shared = replace(opts, memory=opts.memory // count)
     with processes_for(count) as pool:
-        with uninterrupted():  # children are made here: one that is interrupted before it ignores that may hang
+        with uninterrupted():  # a child interrupted before it ignores SIGINT may hang
             futures = [
-                pool.submit(_check_and_pass_on, one, shared) if passed else None
-                for one, passed in zip(configurations, is_passed_on, strict=True)
+                pool.submit(_check_and_pass_on, config, shared) if remote else None
+                for config, remote in zip(configurations, is_remote, strict=True)
             ]
-        for one, future in zip(configurations, futures, strict=True):
+        for config, future in zip(configurations, futures, strict=True):
             try:
-                yield check_one(one, shared) if future is None else _received(one, future)
+                yield check_one(config, shared) if future is None else _received(config, future)
             except BrokenProcessPool:
-                yield _check_alone(one, shared)
+                yield _check_alone(config, shared)
 
 
-def _check_on_cluster(configurations: Sequence[Configuration], plan: Plan) -> Iterator[Checked]:
-    """Check configurations on the machines of a cluster, those first that take the longest."""
+def _check_on_cluster(configurations: Sequence[Configuration], options: Plan) -> Iterator[Checked]:
+    """Check configurations on a cluster, submitting the largest first."""
     from conclave.base.machines import machines
 
-    with_model = [number for number, one in enumerate(configurations) if _can_pass_on(one)]
-    with machines(plan.cluster, files_read()) as there:
-        shared = replace(plan, memory=there.memory(plan.memory))
+    with_model = [number for number, config in enumerate(configurations) if _can_pass_on(config)]
+    with machines(options.cluster, files_read()) as cluster:
+        shared = replace(options, memory=cluster.memory(options.memory))
         futures = {
-            number: there.submit(_check_and_pass_on, configurations[number], shared)
+            number: cluster.submit(_check_and_pass_on, configurations[number], shared)
             for number in sorted(with_model, key=lambda number: -configurations[number].sizes.get("states", 0))
         }
-        for number, one in enumerate(configurations):
+        for number, config in enumerate(configurations):
             try:
-                yield _received(one, futures[number]) if number in futures else check_one(one, shared)
+                yield _received(config, futures[number]) if number in futures else check_one(config, shared)
             except BrokenProcessPool:
-                yield Checked(one, None, (), _KILLED)
+                yield Checked(config, None, (), _KILLED)
 
 
 def _can_pass_on(configuration: Configuration) -> bool:
-    """Whether there is a model that another process can check; its files are known then."""
+    """Load the model, which records its files, and return whether another process can check it."""
     try:
-        return not has_tables(find_model(configuration.model))  # the runs of actors are numbers of one process
-    except ConclaveError:  # told when it is checked, which ends at once
+        return not has_tables(find_model(configuration.model))  # actor states are numbered per process
+    except ConclaveError:  # reported when the configuration is checked
         return False
 
 
-def _check_alone(configuration: Configuration, plan: Plan) -> Checked:
-    """Check a configuration in a process of its own, since one of those that were at work together was killed."""
+def _check_alone(configuration: Configuration, options: Plan) -> Checked:
+    """Retry a configuration in its own process, after a process of the shared pool was killed."""
     with processes_for(1) as pool:
         with uninterrupted():
-            future = pool.submit(_check_and_pass_on, configuration, plan)
+            future = pool.submit(_check_and_pass_on, configuration, options)
         try:
             return _received(configuration, future)
         except BrokenProcessPool:
             return Checked(configuration, None, (), _KILLED)
 
 
-def _check_and_pass_on(configuration: Configuration, plan: Plan) -> bytes:
-    checked = check_one(configuration, plan)
+def _check_and_pass_on(configuration: Configuration, options: Plan) -> bytes:
+    checked = check_one(configuration, options)
     return to_bytes(replace(checked, mistake=as_sent(checked.mistake)))
 
 
@@ -198,7 +199,7 @@ def _received(configuration: Configuration, future: Future[bytes]) -> Checked:
 
 @contextmanager
 def processes_for(count: int) -> Iterator[ProcessPoolExecutor]:
-    """So many processes, which end with the block, at once where it is left by an exception."""
+    """Provide a pool of ``count`` processes. If the block raises, they are terminated at once."""
     context = multiprocessing.get_context(START)
     with ProcessPoolExecutor(count, mp_context=context, initializer=_begin, initargs=(os.getpid(),)) as pool:
         try:
@@ -211,7 +212,7 @@ def processes_for(count: int) -> Iterator[ProcessPoolExecutor]:
 
 
 def _begin(parent: int) -> None:
-    """Ctrl-C is for the parent, which ends its children: they must not take that for another Ctrl-C and go on."""
+    """Leave Ctrl-C to the parent. Its SIGTERM must end the worker, not be handled as another Ctrl-C."""
     end_with_parent(parent)
     signal.signal(signal.SIGINT, signal.SIG_IGN)
     signal.signal(signal.SIGTERM, signal.SIG_DFL)

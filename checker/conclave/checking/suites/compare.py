@@ -1,4 +1,4 @@
-"""What was expected of a configuration beside what was found: any difference is named."""
+"""Compares the result of a configuration with the expectations in its suite."""
 
 from __future__ import annotations
 
@@ -15,12 +15,12 @@ from conclave.runs.claims import not_claimed, plain
 from conclave.runs.verdict import AT_FIRST, Bound, Outcome, Run, Verdict
 
 A_REASON = "a reason"
-"""What is expected of a recorded violation besides."""
+"""The expectation that a recorded violation comes with an explanation."""
 
 
 @dataclass(frozen=True)
 class Difference:
-    """Something found that is not what was expected, in words. stays: whether recording does not end it."""
+    """A result that differs from the expectation. ``is_permanent``: recording would not resolve it."""
 
     what: str
     expected: str
@@ -33,68 +33,65 @@ class Difference:
 
 @dataclass(frozen=True)
 class Checked:
-    """A configuration with what was found about it. ``run`` is None where a mistake in the model stopped everything."""
+    """The result of one configuration of a suite. ``run`` is None if the model is invalid."""
 
     configuration: Configuration
     run: Run | None
     differences: tuple[Difference, ...]
     mistake: str = ""
     opinions: tuple[Verdict, ...] = ()
-    """What further engines say, where they were asked."""
+    """The verdicts of other engines, if they were run."""
     were_stopped: bool = False
-    """Whether somebody has stopped these."""
+    """Whether the other engines were interrupted."""
     is_as_before: bool = False
-    """Whether an earlier check has found it, and nothing has changed since."""
+    """Whether the result comes from the result cache."""
     position: Position | None = None
-    """Where the mistake is, if it is one in the model."""
 
     @property
     def as_expected(self) -> bool:
-        """Whether there is no difference."""
         return not self.differences and not self.mistake
 
     @property
     def warnings(self) -> tuple[ModelWarning, ...]:
-        """The warnings about the model; they are no difference."""
+        """Warnings about the model. They do not count as differences."""
         return () if self.run is None else self.run.warnings
 
     @property
     def corrections(self) -> list[Correction]:
-        """The corrections of shipped models that may be why it is not as expected."""
+        """Corrections to shipped models that may explain the differences."""
         if self.run is None or not self.differences or self.configuration.suite in suite_files():
             return []
-        is_later = bool(self.configuration.properties)  # which those releases did not record
-        found = corrections_of(type(self.run.model))
-        return [one for one in found if not (is_later and one.after in ("2360ba6", "8c74324"))]
+        is_recent = bool(self.configuration.properties)  # the two releases below did not record properties
+        fixes = corrections_of(type(self.run.model))
+        return [fix for fix in fixes if not (is_recent and fix.after in ("2360ba6", "8c74324"))]
 
     @property
     def interrupted(self) -> bool:
-        """Whether somebody has stopped an engine."""
         return self.were_stopped or (self.run is not None and self.run.interrupted)
 
 
-def compare(configuration: Configuration, run: Run, selected: Sequence[str] = ()) -> Checked:
-    """What was expected beside what was found. ``selected``: the properties that were checked, or none for all.
+def compare(configuration: Configuration, result: Run, selected: Sequence[str] = ()) -> Checked:
+    """Compare a result with the expectations. ``selected`` names the checked properties; empty means all.
 
-    Raises ``UsageError`` where the suite expects something of a property that the model does not have.
+    Raise ``UsageError`` if the suite mentions a property or rule that the model does not have.
     """
-    found = {verdict.property: verdict for verdict in run.verdicts}
+    verdicts = {verdict.property: verdict for verdict in result.verdicts}
     differences = []
-    vacuous = {*configuration.vacuous} - {*run.left_out}  # what is not checked says nothing, as expected
+    vacuous = {*configuration.vacuous} - {*result.left_out}  # a skipped property counts as vacuous
     named = {*configuration.expect, *configuration.because, *configuration.counterexamples, *vacuous}
     if not selected:
-        _demand_known(configuration, "property", named, found, run.left_out)
-    _demand_known(configuration, "rule", configuration.never, [rule.name for rule in run.rules], {})
+        _demand_known(configuration, "property", named, verdicts, result.left_out)
+    _demand_known(configuration, "rule", configuration.never, [rule.name for rule in result.rules], {})
     if not selected:
-        differences.extend(_lost(configuration, run))
-    unclaimed = not_claimed(type(run.model))
-    for name, verdict in found.items():
+        differences.extend(_lost(configuration, result))
+    unclaimed = not_claimed(type(result.model))
+    for name, verdict in verdicts.items():
         if name in unclaimed and name not in configuration.expect:
-            continue  # asked by its name
+            continue  # checked only because it was named
         expected = configuration.expected(name)
         if verdict.outcome is not expected:
-            words = verdict.outcome.value + (f" ({verdict.reason})" if verdict.outcome is Outcome.UNKNOWN else "")
-            differences.append(Difference(name, expected.value, words, verdict.outcome is Outcome.UNKNOWN))
+            actual = verdict.outcome.value + (f" ({verdict.reason})" if verdict.outcome is Outcome.UNKNOWN else "")
+            differences.append(Difference(name, expected.value, actual, verdict.outcome is Outcome.UNKNOWN))
             continue
         if expected is not Outcome.HOLDS and configuration.because.get(name) == "":
             remedy = f'none: say why in because = {{ {name.replace(" ", "_")} = "..." }}'
@@ -104,74 +101,70 @@ def compare(configuration: Configuration, run: Run, selected: Sequence[str] = ()
             differences.append(
                 Difference(f"counterexample to {name}", f"{length} steps", f"{len(verdict.trace)} steps")
             )
-        if verdict.vacuous and name not in configuration.vacuous and not _was_recorded(configuration, run, verdict):
+        if verdict.vacuous and name not in configuration.vacuous and not _was_recorded(configuration, result, verdict):
             remedy = f'if that is fine, write vacuous = ["{name}"]'
             differences.append(Difference(name, "holds", f"that it holds only vacuously: {verdict.vacuous}; {remedy}"))
         if not verdict.vacuous and name in configuration.vacuous and verdict.outcome is Outcome.HOLDS:
             differences.append(Difference(name, "holds vacuously", "that it is not vacuous; remove it from vacuous"))
-    if run.figures is not None and run.figures.complete:
+    if result.figures is not None and result.figures.complete:
         for size in SIZES:
             recorded = configuration.sizes.get(size)
-            if recorded is not None and recorded != getattr(run.figures, size):
-                differences.append(Difference(size, str(recorded), str(getattr(run.figures, size))))
-    differences.extend(_rules(configuration, run))
-    differences.extend(_bounds(configuration, run))
-    differences.extend(_chances(configuration, run))
-    return Checked(configuration, run, tuple(differences))
+            if recorded is not None and recorded != getattr(result.figures, size):
+                differences.append(Difference(size, str(recorded), str(getattr(result.figures, size))))
+    differences.extend(_rules(configuration, result))
+    differences.extend(_bounds(configuration, result))
+    differences.extend(_chances(configuration, result))
+    return Checked(configuration, result, tuple(differences))
 
 
-def properties_of(run: Run) -> list[str]:
-    """The properties to be recorded as checked."""
-    return [plain(one.property) for one in run.verdicts if one.property != NO_MODEL_ERROR.name]
+def properties_of(result: Run) -> list[str]:
+    return [plain(v.property) for v in result.verdicts if v.property != NO_MODEL_ERROR.name]
 
 
-def _lost(configuration: Configuration, run: Run) -> list[Difference]:
-    """Properties that were checked when it was recorded, and are not."""
-    checked = {plain(one.property) for one in run.verdicts}
+def _lost(configuration: Configuration, res: Run) -> list[Difference]:
+    """Return a mismatch for each recorded property that is no longer checked."""
+    checked = {plain(v.property) for v in res.verdicts}
     return [
-        Difference(name, "to be checked", f"that it is not: {run.left_out.get(name, 'the model has no such property')}")
+        Difference(name, "to be checked", f"that it is not: {res.left_out.get(name, 'the model has no such property')}")
         for name in configuration.properties
         if name not in checked
     ]
 
 
-def _was_recorded(configuration: Configuration, run: Run, verdict: Verdict) -> bool:
-    """Whether the suite is of a version that did not call this vacuous: all sizes are still as it recorded them."""
-    if not (verdict.vacuous or "").endswith(AT_FIRST) or run.figures is None or not run.figures.complete:
+def _was_recorded(configuration: Configuration, result: Run, verdict: Verdict) -> bool:
+    """Return whether the suite was recorded, with the same sizes, by a release that missed this kind of vacuity."""
+    if not (verdict.vacuous or "").endswith(AT_FIRST) or result.figures is None or not result.figures.complete:
         return False
-    return all(configuration.sizes.get(size) == getattr(run.figures, size) for size in SIZES)
+    return all(configuration.sizes.get(size) == getattr(result.figures, size) for size in SIZES)
 
 
 def _demand_known(
     configuration: Configuration,
-    what: str,
+    kind: str,
     named: Iterable[str],
-    known: Iterable[str],
+    existing: Iterable[str],
     left_out: Mapping[str, str],
 ) -> None:
-    unknown = set(named) - set(known)
+    unknown = set(named) - set(existing)
     if unknown:
         place, names = f"{configuration.suite}: {configuration.name}", ", ".join(sorted(unknown))
         reasons = "".join(f"; {name} is not checked: {left_out[name]}" for name in sorted(unknown & {*left_out}))
-        raise UsageError(f"{place}: there is no {what} {names}; there are {', '.join(known)}{reasons}")
+        raise UsageError(f"{place}: there is no {kind} {names}; there are {', '.join(existing)}{reasons}")
 
 
-def compare_opinions(checked: Checked, opinions: Sequence[Verdict], interrupted: bool) -> Checked:
-    """The same with the verdicts of further engines.
-
-    Where two contradict each other, that is a difference; that somebody has stopped them is one, too.
-    """
+def compare_opinions(checked: Checked, verdicts: Sequence[Verdict], interrupted: bool) -> Checked:
+    """Add the verdicts of other engines. A contradiction or an interruption counts as a mismatch."""
     assert checked.run is not None
-    found = list(map(_contradiction, contradictions(checked.run, opinions)))
+    mismatches = list(map(_contradiction, contradictions(checked.run, verdicts)))
     if interrupted:
-        found.append(Difference("further engines", "to be asked", "interrupted", stays=True))
-    differences = (*checked.differences, *found)
-    return replace(checked, differences=differences, opinions=tuple(opinions), were_stopped=interrupted)
+        mismatches.append(Difference("further engines", "to be asked", "interrupted", stays=True))
+    differences = (*checked.differences, *mismatches)
+    return replace(checked, differences=differences, opinions=tuple(verdicts), were_stopped=interrupted)
 
 
-def _contradiction(between: Contradiction) -> Difference:
-    words = f"{_said(between.one)}, and {_said(between.other)}"
-    return Difference(between.property, "engines that agree", words, stays=True)
+def _contradiction(clash: Contradiction) -> Difference:
+    actual = f"{_said(clash.one)}, and {_said(clash.other)}"
+    return Difference(clash.property, "engines that agree", actual, stays=True)
 
 
 def _said(verdict: Verdict) -> str:
@@ -179,70 +172,64 @@ def _said(verdict: Verdict) -> str:
     return f"{verdict.engine}: {verdict.outcome.value}{length}"
 
 
-def _rules(configuration: Configuration, run: Run) -> list[Difference]:
-    """Rules that were never enabled, or were against expectation."""
-    if run.figures is None or not run.figures.complete:
+def _rules(configuration: Configuration, result: Run) -> list[Difference]:
+    if result.figures is None or not result.figures.complete:
         return []
-    dead, expected = set(dead_rules(run)), set(configuration.never)
+    dead, expected = set(dead_rules(result)), set(configuration.never)
     return [
         *(Difference(f"rule {name}", "to be enabled", "never enabled") for name in sorted(dead - expected)),
         *(Difference(f"rule {name}", "never enabled", "enabled") for name in sorted(expected - dead)),
     ]
 
 
-def dead_rules(run: Run) -> list[str]:
-    """The rules that were never enabled, by name."""
-    return [rule.name for rule in run.rules if rule.enabled == 0]
+def dead_rules(result: Run) -> list[str]:
+    return [rule.name for rule in result.rules if rule.enabled == 0]
 
 
-def _bounds(configuration: Configuration, run: Run) -> list[Difference]:
-    """Recorded bounds on messages and steps that are not those found."""
-    found = bounds_of(run)
+def _bounds(configuration: Configuration, result: Run) -> list[Difference]:
+    actual = bounds_of(result)
     return [
-        Difference(what, _range(recorded), _range(found[what]) if what in found else "nothing counted")
-        for what, recorded in (configuration.bounds or {}).items()
-        if found.get(what) != recorded
+        Difference(key, _range(recorded), _range(actual[key]) if key in actual else "nothing counted")
+        for key, recorded in (configuration.bounds or {}).items()
+        if actual.get(key) != recorded
     ]
 
 
-def _chances(configuration: Configuration, run: Run) -> list[Difference]:
-    """Recorded probabilities and averages that are not those found."""
-    found = chances_of(configuration, run)
+def _chances(configuration: Configuration, result: Run) -> list[Difference]:
+    actual = chances_of(configuration, result)
     return [
-        Difference(what, recorded, found.get(what, "nothing found"))
-        for what, recorded in (configuration.chances or {}).items()
-        if found.get(what) != recorded
+        Difference(key, recorded, actual.get(key, "nothing found"))
+        for key, recorded in (configuration.chances or {}).items()
+        if actual.get(key) != recorded
     ]
 
 
-def chances_of(configuration: Configuration, run: Run) -> dict[str, str]:
-    """The probability and the averages to be recorded, and what they are about."""
-    asked = {what: value for what, value in (configuration.chances or {}).items() if what == UNTIL}
-    return asked | (run.chances.summary if run.chances is not None else {})
+def chances_of(configuration: Configuration, result: Run) -> dict[str, str]:
+    """Return the table ``chances`` to record: the goal, its probability and the expected costs."""
+    goal = {key: value for key, value in (configuration.chances or {}).items() if key == UNTIL}
+    return goal | (result.chances.summary if result.chances is not None else {})
 
 
 def _range(ends: Sequence[int | str]) -> str:
     return " to ".join(str(end) for end in ends)
 
 
-def bounds_of(run: Run) -> dict[str, list[int | str]]:
-    """The fewest and the most messages and steps to be recorded."""
-    return {cost.what: [_end(cost.fewest), _end(cost.most)] for cost in run.costs}
+def bounds_of(result: Run) -> dict[str, list[int | str]]:
+    """Return the table ``bounds`` to record: the minimum and maximum of messages and steps."""
+    return {cost.what: [_end(cost.fewest), _end(cost.most)] for cost in result.costs}
 
 
 def _end(bound: Bound) -> int | str:
     return str(bound) if bound.value is None else bound.value
 
 
-def sizes_of(run: Run) -> dict[str, int]:
-    """The sizes to be recorded of a run that is complete."""
-    return {} if run.figures is None else {size: getattr(run.figures, size) for size in SIZES}
+def sizes_of(result: Run) -> dict[str, int]:
+    return {} if result.figures is None else {size: getattr(result.figures, size) for size in SIZES}
 
 
-def lengths_of(run: Run) -> dict[str, int]:
-    """The lengths of the counterexamples to be recorded."""
+def lengths_of(result: Run) -> dict[str, int]:
     return {
         verdict.property: len(verdict.trace)
-        for verdict in run.verdicts
+        for verdict in result.verdicts
         if verdict.trace is not None and verdict.trace.loop_start is None and verdict.outcome is not Outcome.UNKNOWN
     }

@@ -1,17 +1,17 @@
-"""Which of two elections takes fewer messages or steps: comparisons of configurations, each with its expectation.
+"""Comparisons between two configurations: which of them takes fewer messages or steps.
 
-A file in ``specs/comparisons`` is a TOML file of such tables::
+A file in ``specs/comparisons`` holds TOML tables such as::
 
     [[comparison]]
     name = "4 nodes, all may notice"
     left = { suite = "ring", configuration = "4 nodes" }
     right = { suite = "bully", configuration = "four nodes" }
-    what = "messages"                     # as in the bounds of a suite
+    what = "messages"                     # a key of a suite's bounds
     of = "most"                           # or fewest
-    expect = "less"                       # the left takes less than the right; or equal, or more
-    because = "…"                         # why, for readers
+    expect = "less"                       # left is less than right; or equal, or more
+    because = "…"                         # an explanation for readers
 
-What is compared are the bounds that a check has found; of a configuration that it left out, those recorded.
+The bounds come from the current check, or from the suite's record if a configuration was not checked.
 """
 
 from __future__ import annotations
@@ -35,7 +35,7 @@ _KEYS = {"name", "left", "right", "what", "of", "expect", "because"}
 
 @dataclass(frozen=True)
 class Side:
-    """A configuration by its suite, a shipped name or a path, and its own name."""
+    """A configuration, identified by its suite (a shipped name or a path) and its name."""
 
     suite: str
     configuration: str
@@ -46,8 +46,6 @@ class Side:
 
 @dataclass(frozen=True)
 class Comparison:
-    """One entry of a file of comparisons; see above."""
-
     path: Path
     name: str
     left: Side
@@ -60,7 +58,7 @@ class Comparison:
 
 @dataclass(frozen=True)
 class Compared:
-    """A comparison with what was found: the numbers, ``unbounded``, or None where nothing is known."""
+    """A comparison with the value of each side: a number, ``"unbounded"``, or None if unknown."""
 
     comparison: Comparison
     left: int | str | None
@@ -68,7 +66,7 @@ class Compared:
 
     @property
     def found(self) -> str:
-        """How the left stands to the right: less, equal or more; unknown where a side is."""
+        """The relation of left to right: less, equal, more, or unknown."""
         left, right = _rank(self.left), _rank(self.right)
         if left is None or right is None:
             return "unknown"
@@ -76,19 +74,17 @@ class Compared:
 
     @property
     def as_expected(self) -> bool:
-        """Whether that is what was expected."""
         return self.found == self.comparison.expect
 
 
 def comparison_files() -> list[Path]:
-    """The shipped files of comparisons, in order of name."""
     from conclave import specs
 
     return sorted((Path(next(iter(specs.__path__))) / "comparisons").glob("*.toml"))
 
 
 def read_comparisons(path: Path) -> list[Comparison]:
-    """The comparisons in a file; raises ``UsageError`` with the place where it is not as it should be."""
+    """Parse a comparison file. Raise ``UsageError`` with the location if it is invalid."""
     table = read_toml(path)
     entries = table.get("comparison")
     if set(table) != {"comparison"} or not isinstance(entries, list):
@@ -99,9 +95,9 @@ def read_comparisons(path: Path) -> list[Comparison]:
 def _comparison(path: Path, place: str, entry: dict[str, Any]) -> Comparison:
     missing, unknown = _KEYS - entry.keys(), entry.keys() - _KEYS
     if missing or unknown:
-        words = [f"it lacks {', '.join(sorted(missing))}"] if missing else []
-        words += [f"{', '.join(sorted(unknown))} means nothing here"] if unknown else []
-        raise UsageError(f"{place}: {'; '.join(words)}")
+        problems = [f"it lacks {', '.join(sorted(missing))}"] if missing else []
+        problems += [f"{', '.join(sorted(unknown))} means nothing here"] if unknown else []
+        raise UsageError(f"{place}: {'; '.join(problems)}")
     for key, allowed in (("what", WHAT), ("of", OF), ("expect", RELATIONS)):
         if entry[key] not in allowed:
             raise UsageError(f"{place}: {key} = {entry[key]!r}; it is one of {', '.join(allowed)}")
@@ -121,15 +117,15 @@ def _side(entry: Any, place: str) -> Side:
 
 def _configuration(side: Side) -> Configuration:
     suite = find_suite(side.suite)
-    for one in _configurations(suite, suite.stat().st_mtime_ns):
-        if one.name == side.configuration:
-            return one
+    for configuration in _configurations(suite, suite.stat().st_mtime_ns):
+        if configuration.name == side.configuration:
+            return configuration
     raise UsageError(f"the suite {side.suite} has no configuration {side.configuration!r}")
 
 
 @lru_cache(maxsize=32)
-def _configurations(suite: Path, changed: int) -> tuple[Configuration, ...]:
-    """The configurations of a suite, read once for each time that the file has changed."""
+def _configurations(suite: Path, mtime: int) -> tuple[Configuration, ...]:
+    """Read a suite. ``mtime`` only serves as part of the cache key."""
     return read_suite(suite).configurations
 
 
@@ -138,21 +134,21 @@ def _key(configuration: Configuration) -> tuple[Path, str]:
 
 
 def compared(comparisons: Sequence[Comparison], checked: Sequence[Checked]) -> list[Compared]:
-    """The comparisons of which at least one side was checked just now."""
-    found = {_key(one.configuration): one for one in checked}
+    """Evaluate the comparisons of which at least one side is in ``checked``."""
+    results = {_key(result.configuration): result for result in checked}
     return [
-        Compared(one, _value(one, one.left, found), _value(one, one.right, found))
-        for one in comparisons
-        if any(_key(_configuration(side)) in found for side in (one.left, one.right))
+        Compared(c, _value(c, c.left, results), _value(c, c.right, results))
+        for c in comparisons
+        if any(_key(_configuration(side)) in results for side in (c.left, c.right))
     ]
 
 
-def _value(one: Comparison, side: Side, found: dict[tuple[Path, str], Checked]) -> int | str | None:
+def _value(comparison: Comparison, side: Side, results: dict[tuple[Path, str], Checked]) -> int | str | None:
     configuration = _configuration(side)
-    checked = found.get(_key(configuration))
-    run = None if checked is None else checked.run
-    bounds = configuration.bounds or {} if run is None else bounds_of(run)
-    return bounds[one.what][OF.index(one.of)] if one.what in bounds else None
+    checked = results.get(_key(configuration))
+    result = None if checked is None else checked.run
+    bounds = configuration.bounds or {} if result is None else bounds_of(result)
+    return bounds[comparison.what][OF.index(comparison.of)] if comparison.what in bounds else None
 
 
 def _rank(value: int | str | None) -> float | None:

@@ -1,4 +1,4 @@
-"""What further engines say of every property of a configuration, and whether any two contradict each other."""
+"""Cross-checking: runs other engines on a configuration and looks for contradictory verdicts."""
 
 from __future__ import annotations
 
@@ -16,68 +16,68 @@ from conclave.runs.verdict import Outcome, Run, Verdict
 DEFINITE = (Outcome.HOLDS, Outcome.VIOLATED, Outcome.MODEL_ERROR)
 
 
-def opinions_on(run: Run, engines: Sequence[str], seconds: float, memory: int) -> tuple[list[Verdict], bool]:
-    """What further engines say of a configuration that the explorer has looked at; whether somebody stopped them.
+def opinions_on(result: Run, engines: Sequence[str], seconds: float, memory: int) -> tuple[list[Verdict], bool]:
+    """Recheck the explorer's result with other engines. Return their verdicts and whether they were interrupted.
 
-    seconds: for all of them, compiling the model included, shared out among those that are left. memory: bytes, for
-    each. Whatever stops them, what is left is ``UNKNOWN`` and says why.
+    seconds: the total time, including compilation. Each engine gets an equal share of what remains.
+    memory: the limit for each engine, in bytes.
     """
     deadline = Deadline(seconds)
-    names = tuple(verdict.property for verdict in run.verdicts)
-    claims = {one.name: claim for one, claim in choose(run.model, names).temporal}
-    depth = run.figures.depth if run.figures is not None and run.figures.complete else None
-    found: list[Verdict] = []
+    names = tuple(verdict.property for verdict in result.verdicts)
+    formulas = {prop.name: formula for prop, formula in choose(result.model, names).temporal}
+    depth = result.figures.depth if result.figures is not None and result.figures.complete else None
+    verdicts: list[Verdict] = []
     interrupted = False
     for k, engine in enumerate(engines):
-        asked = tuple(name for name in names if known_engines()[engine].decides(claims.get(name)))
-        if not asked:
+        supported = tuple(name for name in names if known_engines()[engine].decides(formulas.get(name)))
+        if not supported:
             continue
-        part = Deadline(0.0 if interrupted else (deadline.left or 0.0) / (len(engines) - k))
-        answer = ask(Request(run.model, run.name, asked, memory, part, known_depth=depth), engine)
-        interrupted |= answer.interrupted
-        found.extend(answer.verdicts)
-    return found, interrupted
+        share = Deadline(0.0 if interrupted else (deadline.left or 0.0) / (len(engines) - k))
+        recheck = ask(Request(result.model, result.name, supported, memory, share, known_depth=depth), engine)
+        interrupted |= recheck.interrupted
+        verdicts.extend(recheck.verdicts)
+    return verdicts, interrupted
 
 
 @dataclass(frozen=True)
 class Contradiction:
-    """Two engines that cannot both be right about a property."""
+    """Two verdicts on a property that cannot both be right."""
 
     property: str
     one: Verdict
     other: Verdict
 
 
-def contradictions(run: Run, opinions: Sequence[Verdict]) -> Iterator[Contradiction]:
-    """All pairs of verdicts of which one must be wrong.
+def contradictions(result: Run, cross_checks: Sequence[Verdict]) -> Iterator[Contradiction]:
+    """Yield all pairs of verdicts of which one must be wrong.
 
-    Two outcomes that are definite must be the same, or both tell of something wrong: a run may violate a property and
-    then come to a fault of the model. No counterexample to a property of states may be shorter than a shortest one.
+    Definite outcomes must agree on whether the property holds. "Violated" is compatible with "model error": a run may
+    violate a property and fail later. No counterexample to a state property may be shorter than a shortest one.
     """
-    asked = {verdict.property: verdict for verdict in run.verdicts}
-    scopes = {one.name: one.scope for one in state_properties(run.model)}
+    primary = {verdict.property: verdict for verdict in result.verdicts}
+    scopes = {prop.name: prop.scope for prop in state_properties(result.model)}
     by_property: dict[str, list[Verdict]] = {}
-    for opinion in opinions:
-        by_property.setdefault(opinion.property, []).append(opinion)
-    error = asked.get(NO_MODEL_ERROR.name)
+    for verdict in cross_checks:
+        by_property.setdefault(verdict.property, []).append(verdict)
+    error = primary.get(NO_MODEL_ERROR.name)
     for name, verdicts in by_property.items():
-        every = [asked[name], *verdicts] if name in asked else verdicts
+        group = [primary[name], *verdicts] if name in primary else verdicts
         if error is not None and error.outcome is Outcome.MODEL_ERROR and name in scopes:
-            every.append(error)  # whoever proves a property of states, proves that no run comes to a fault
-        for k, one in enumerate(every):
-            for other in every[:k]:
-                if _contradict(one, other, scopes.get(name)):
-                    yield Contradiction(name, other, one)
+            group.append(error)  # proving a state property also proves the absence of model errors
+        for k, later in enumerate(group):
+            for earlier in group[:k]:
+                if _contradict(later, earlier, scopes.get(name)):
+                    yield Contradiction(name, earlier, later)
 
 
-def _contradict(one: Verdict, other: Verdict, scope: Scope | None) -> bool:
-    if one.outcome not in DEFINITE or other.outcome not in DEFINITE:
+def _contradict(a: Verdict, b: Verdict, scope: Scope | None) -> bool:
+    if a.outcome not in DEFINITE or b.outcome not in DEFINITE:
         return False
-    if (one.outcome is Outcome.HOLDS) != (other.outcome is Outcome.HOLDS):
+    if (a.outcome is Outcome.HOLDS) != (b.outcome is Outcome.HOLDS):
         return True
-    if scope is None or one.outcome is not Outcome.VIOLATED or other.outcome is not Outcome.VIOLATED:
+    if scope is None or a.outcome is not Outcome.VIOLATED or b.outcome is not Outcome.VIOLATED:
         return False
-    if one.trace is None or other.trace is None:
+    if a.trace is None or b.trace is None:
         return False
-    shorter, longer = sorted((one, other), key=lambda verdict: len(verdict.trace or ()))
+    shorter, longer = sorted((a, b), key=lambda verdict: len(verdict.trace or ()))
     return longer.is_shortest and len(shorter.trace or ()) < len(longer.trace or ())

@@ -1,4 +1,4 @@
-"""Write what was found into suite files, comments and layout kept, each file replaced at once."""
+"""Records results in suite files. Comments and layout are preserved, and each file is replaced atomically."""
 
 from __future__ import annotations
 
@@ -32,45 +32,45 @@ from conclave.runs.verdict import Outcome, Run
 
 
 def changes(checked: Sequence[Checked]) -> list[str]:
-    """What recording would change, a line each; of reasons that are to be filled in, see ``unexplained``."""
+    """Return one line for each change that recording would make, except empty reasons (see ``unexplained``)."""
     return [
-        f"{one.configuration.suite.name}: {one.configuration.name}: {' '.join(place)}: {_shown(place, old, new)}"
-        for one in checked
-        for place, old, new in _changes(one)
+        f"{r.configuration.suite.name}: {r.configuration.name}: {' '.join(place)}: {_shown(place, old, new)}"
+        for r in checked
+        for place, old, new in _changes(r)
         if new != ""
     ]
 
 
 def unexplained(checked: Sequence[Checked]) -> list[str]:
-    """For each configuration that recording leaves without a reason, the properties that need one, a line each."""
+    """Return one line for each configuration in which recording leaves violations without a reason."""
     lines = []
-    for one in checked:
-        names = [place[1] for place, _, new in _changes(one) if new == ""]
+    for result in checked:
+        names = [place[1] for place, _, new in _changes(result) if new == ""]
         if names:
-            lines.append(f"{one.configuration.suite.name}: {one.configuration.name}: {', '.join(names)}")
+            lines.append(f"{result.configuration.suite.name}: {result.configuration.name}: {', '.join(names)}")
     return lines
 
 
 def is_recorded(checked: Checked) -> bool:
-    """Whether recording makes it as expected, but for the reasons of violations."""
-    return _complete(checked) is not None and not any(one.stays for one in checked.differences)
+    """Return whether recording resolves all differences, apart from missing reasons."""
+    return _complete(checked) is not None and not any(diff.stays for diff in checked.differences)
 
 
 def unfinished(checked: Sequence[Checked]) -> list[str]:
-    """The configurations of which nothing can be recorded, since they were not checked to the end, a line each."""
-    return [f"{one.configuration.suite.name}: {one.configuration.name}" for one in checked if _complete(one) is None]
+    """Return one line for each configuration whose check is incomplete and so cannot be recorded."""
+    return [f"{r.configuration.suite.name}: {r.configuration.name}" for r in checked if _complete(r) is None]
 
 
 def record(checked: Sequence[Checked]) -> None:
-    """Write the verdicts, the sizes and the lengths of counterexamples of all complete runs into their suites.
+    """Write the verdicts, sizes and counterexample lengths of all complete checks into their suites.
 
-    What others have written meanwhile stays. What is newly violated gets an empty reason, which the suite asks for from
-    then on. Raises ``UsageError`` for configurations that are another question by now; all others are recorded.
+    Concurrent edits are preserved. A new violation gets an empty reason, which fails the suite until it is filled in.
+    If a configuration was edited during the check, record the others and raise ``UsageError``.
     """
     by_file: dict[Path, list[Checked]] = {}
-    for one in checked:
-        by_file.setdefault(one.configuration.suite, []).append(one)
-    changed = [line for path, ones in by_file.items() for line in _record_in(path, ones)]
+    for result in checked:
+        by_file.setdefault(result.configuration.suite, []).append(result)
+    changed = [line for path, results in by_file.items() for line in _record_in(path, results)]
     if changed:
         raise UsageError(
             f"not recorded, since it has changed while it was checked: {', '.join(changed)}; check it again"
@@ -78,74 +78,73 @@ def record(checked: Sequence[Checked]) -> None:
 
 
 def _record_in(path: Path, checked: Sequence[Checked]) -> list[str]:
-    """Record in one suite; the configurations that have changed."""
+    """Record results in one suite, and return the configurations that were edited during the check."""
     with locked(path):
         while True:
             before = path.read_bytes()
-            now = {one.name: one for one in read_suite(path).configurations}
+            latest = {c.name: c for c in read_suite(path).configurations}
             current = [
-                replace(one, configuration=now[one.configuration.name])
-                for one in checked
-                if _question(one.configuration) == _question(now.get(one.configuration.name))
+                replace(r, configuration=latest[r.configuration.name])
+                for r in checked
+                if _question(r.configuration) == _question(latest.get(r.configuration.name))
             ]
             text = before.decode("utf-8-sig")
             line_end = next((end for end in ("\r\n", "\n", "\r") if end in text), "\n")
             document = tomlkit.parse(re.sub("\r\n?", "\n", text))
-            _change(document, current, now.values())
+            _change(document, current, latest.values())
             after = tomlkit.dumps(document).replace("\n", line_end).encode()
-            if path.read_bytes() != before:  # an editor has saved it, which heeds no lock
+            if path.read_bytes() != before:  # an editor, which ignores the lock, has saved the file
                 continue
-            if any(True for one in current for _ in _changes(one)):
+            if any(True for r in current for _ in _changes(r)):
                 replace_file(path, after)
-            recorded = {one.configuration.name for one in current}
-            return [f"{path}: {one.configuration.name}" for one in checked if one.configuration.name not in recorded]
+            recorded = {r.configuration.name for r in current}
+            return [f"{path}: {r.configuration.name}" for r in checked if r.configuration.name not in recorded]
 
 
 def _question(configuration: Configuration | None) -> Any:
-    """What a configuration asks; the rest of it says what is expected."""
+    """Return the fields that determine a configuration's result, as opposed to its expectations."""
     if configuration is None:
         return None
     return configuration.model, configuration.parameters, configuration.engine, (configuration.chances or {}).get(UNTIL)
 
 
 def _change(document: Any, checked: Sequence[Checked], configurations: Collection[Configuration]) -> None:
-    """Put what was found into a suite. configurations: all that it has, as it says them."""
+    """Write results into a parsed suite. ``configurations`` are all of its current entries."""
     entries = document["configuration"]
-    for one in checked:
-        for place, _, new in _changes(one):
+    for result in checked:
+        for place, _, new in _changes(result):
             if place in (("never",), ("properties",)):
-                put_names(entries[one.configuration.index], place[0], new or ())
+                put_names(entries[result.configuration.index], place[0], new or ())
             elif place != ("vacuous",):
-                put(entries[one.configuration.index], place, new)
-    vacuous = {one.index: {*one.vacuous} for one in configurations}
-    for one in checked:
-        run = _complete(one)
-        if run is not None:
-            vacuous[one.configuration.index] = {*_vacuous(one.configuration, run)}
-    in_all = [name for name in document.get("vacuous", []) if all(plain(name) in own for own in vacuous.values())]
-    if len(in_all) < len(document.get("vacuous", [])):
-        put_names(document, "vacuous", in_all)
+                put(entries[result.configuration.index], place, new)
+    vacuous = {c.index: {*c.vacuous} for c in configurations}
+    for result in checked:
+        complete = _complete(result)
+        if complete is not None:
+            vacuous[result.configuration.index] = {*_vacuous(result.configuration, complete)}
+    shared = [name for name in document.get("vacuous", []) if all(plain(name) in listed for listed in vacuous.values())]
+    if len(shared) < len(document.get("vacuous", [])):
+        put_names(document, "vacuous", shared)
     for index, names in vacuous.items():
-        own = {*map(plain, entries[index].get("vacuous", []))}
-        wanted = names - {*map(plain, in_all)} | names & own
-        if wanted != own:
+        listed = {*map(plain, entries[index].get("vacuous", []))}
+        wanted = names - {*map(plain, shared)} | names & listed
+        if wanted != listed:
             put_names(entries[index], "vacuous", sorted(wanted))
 
 
-def _complete(one: Checked) -> Run | None:
-    """The run, if all of it may be recorded."""
-    run = one.run
-    if run is None or one.interrupted:
+def _complete(checked: Checked) -> Run | None:
+    result = checked.run
+    if result is None or checked.interrupted:
         return None
-    is_complete = run.figures.complete if run.figures is not None else one.configuration.engine != EXPLORER
-    return run if is_complete else None
+    is_complete = result.figures.complete if result.figures is not None else checked.configuration.engine != EXPLORER
+    return result if is_complete else None
 
 
-def _changes(one: Checked) -> Iterator[tuple[Place, Any, Any]]:
-    """Each place with what stands there and what is to, None for nothing."""
-    run = _complete(one)
-    if run is not None:
-        old, new = _recorded(one.configuration), _found(one.configuration, run)
+def _changes(checked: Checked) -> Iterator[tuple[Place, Any, Any]]:
+    """Yield (key path, old value, new value) for each change. None stands for an absent key."""
+    result = _complete(checked)
+    if result is not None:
+        old, new = _recorded(checked.configuration), _found(checked.configuration, result)
         for place in {**new, **old}:
             if old.get(place) != new.get(place):
                 yield place, old.get(place), new.get(place)
@@ -165,10 +164,8 @@ def _recorded(configuration: Configuration) -> dict[Place, Any]:
     )
 
 
-def _found(configuration: Configuration, run: Run) -> dict[Place, Any]:
-    outcomes = {
-        one.property: one.outcome if one.is_final else configuration.expected(one.property) for one in run.verdicts
-    }
+def _found(configuration: Configuration, result: Run) -> dict[Place, Any]:
+    outcomes = {v.property: v.outcome if v.is_final else configuration.expected(v.property) for v in result.verdicts}
     because = dict(configuration.because)
     for name, outcome in outcomes.items():
         if outcome is Outcome.HOLDS and configuration.expected(name) is not Outcome.HOLDS:
@@ -178,21 +175,21 @@ def _found(configuration: Configuration, run: Run) -> dict[Place, Any]:
     return _places(
         {name: outcome.value for name, outcome in outcomes.items() if outcome is not Outcome.HOLDS},
         because,
-        properties_of(run),
-        dead_rules(run),
-        _vacuous(configuration, run),
-        sizes_of(run),
-        lengths_of(run),
-        bounds_of(run) or configuration.bounds or {},
-        (configuration.chances or {}) if run.chances is None else chances_of(configuration, run),
+        properties_of(result),
+        dead_rules(result),
+        _vacuous(configuration, result),
+        sizes_of(result),
+        lengths_of(result),
+        bounds_of(result) or configuration.bounds or {},
+        (configuration.chances or {}) if result.chances is None else chances_of(configuration, result),
     )
 
 
-def _vacuous(configuration: Configuration, run: Run) -> list[str]:
-    """The properties that hold vacuously, and those of which this is expected and that nothing contradicts."""
-    contradicted = {one.property for one in run.verdicts if one.outcome is Outcome.HOLDS and not one.vacuous}
+def _vacuous(configuration: Configuration, result: Run) -> list[str]:
+    """Return the properties that hold vacuously, or are expected to without evidence to the contrary."""
+    contradicted = {v.property for v in result.verdicts if v.outcome is Outcome.HOLDS and not v.vacuous}
     return [
-        *(one.property for one in run.verdicts if one.vacuous),
+        *(v.property for v in result.verdicts if v.vacuous),
         *(name for name in configuration.vacuous if name not in contradicted),
     ]
 
@@ -208,7 +205,7 @@ def _places(
     bounds: dict[str, list[int | str]],
     chances: dict[str, str],
 ) -> dict[Place, Any]:
-    """The places of all that is recorded, in the order in which it is written."""
+    """Return all recorded values by key path, in the order in which they are written."""
     named = {"properties": properties, "never": never, "vacuous": vacuous}
     lists: dict[Place, Any] = {(key,): sorted({*names}) for key, names in named.items() if names}
     return {
@@ -227,18 +224,18 @@ def _in_table(key: str, table: Mapping[str, Any]) -> dict[Place, Any]:
 
 
 def _shown(place: Place, old: Any, new: Any) -> str:
-    nothing = Outcome.HOLDS.value if place[0] == "expect" else "nothing"
+    absent = Outcome.HOLDS.value if place[0] == "expect" else "nothing"
     return " -> ".join(
-        nothing if value is None else ", ".join(value) if place == ("properties",) else str(value)
+        absent if value is None else ", ".join(value) if place == ("properties",) else str(value)
         for value in (old, new)
     )
 
 
 @contextlib.contextmanager
 def locked(path: Path) -> Iterator[None]:
-    """Wait until no other process is in such a block for this file. It may be replaced meanwhile, by any of them.
+    """Hold an exclusive lock on a file that lock holders may replace.
 
-    Where the file system has no locks, this does not wait. Raises ``OSError`` where the file cannot be opened.
+    On a file system without locks, this does not wait. Raise ``OSError`` if the file cannot be opened.
     """
     while True:
         with path.open("rb") as file:

@@ -1,8 +1,8 @@
-"""What earlier checks have found, kept in the user's cache: a configuration that nothing has changed about is known.
+"""A cache of results, which lets ``conclave check`` skip unchanged configurations.
 
-What is kept is what the engines have said. It is compared with what the suite expects now, so that a change of
-expectations needs no engine. Kept under a digest of all that an answer depends on (``checking/dependencies.py``), it is
-never out of date. Only whole answers are kept: none that somebody, the time or the memory has cut short.
+It stores the engines' verdicts and compares them with the suite on each use, so changing an expectation needs no new
+search. The key is a digest of everything that a result depends on (``checking/loading/dependencies.py``), so an entry
+is never stale. Results cut short by Ctrl-C, time or memory are not stored.
 """
 
 from __future__ import annotations
@@ -31,32 +31,32 @@ from conclave.checking.suites.worker_results import from_bytes, to_bytes
 from conclave.language.tables import has_tables
 
 MOST = 64 << 20
-"""Bytes of all that is kept; what was not asked for the longest time goes first."""
+"""Beyond this size, the least recently used entries are evicted."""
 _PAUSE = 1.0
-"""Seconds between two times that results are kept: each time, hundreds of files are looked at."""
+"""Minimum interval between writes, each of which examines hundreds of source files."""
 
 
-def check_changed(configurations: Sequence[Configuration], plan: Plan, processes: int | None) -> Iterator[Checked]:
-    """As ``check_all``, but what earlier checks have found is not looked for again."""
-    can_know = all(map(is_as_loaded, checker_files()))
-    places = [_place(one, plan) if can_know else None for one in configurations]
-    known = [_found(place, one, plan) for place, one in zip(places, configurations, strict=True)]
-    rest = [one for one, before in zip(configurations, known, strict=True) if before is None]
-    now = check_all(rest, plan, processes)
-    waiting, kept_at = dict[Path, Checked](), -math.inf
+def check_changed(configurations: Sequence[Configuration], options: Plan, processes: int | None) -> Iterator[Checked]:
+    """Like ``check_all``, but reuse cached results."""
+    is_usable = all(map(is_as_loaded, checker_files()))
+    paths = [_place(c, options) if is_usable else None for c in configurations]
+    cached = [_found(path, config, options) for path, config in zip(paths, configurations, strict=True)]
+    misses = [config for config, hit in zip(configurations, cached, strict=True) if hit is None]
+    fresh = check_all(misses, options, processes)
+    unsaved, saved_at = dict[Path, Checked](), -math.inf
     try:
-        for place, before in zip(places, known, strict=True):
-            checked = before or next(now)
-            if place is not None and before is None and _is_whole(checked):
-                waiting[place] = checked
-            if waiting and time.monotonic() - kept_at > _PAUSE:
-                _keep(waiting)
-                waiting, kept_at = {}, time.monotonic()
+        for path, hit in zip(paths, cached, strict=True):
+            checked = hit or next(fresh)
+            if path is not None and hit is None and _is_whole(checked):
+                unsaved[path] = checked
+            if unsaved and time.monotonic() - saved_at > _PAUSE:
+                _keep(unsaved)
+                unsaved, saved_at = {}, time.monotonic()
             yield checked
     finally:
-        _keep(waiting)
-    if rest:
-        next(now, None)  # which ends its processes
+        _keep(unsaved)
+    if misses:
+        next(fresh, None)  # exhaust the generator to shut down its processes
         for directory in cache_places(_directory()):
             _tidy(directory)
 
@@ -65,92 +65,90 @@ def _directory() -> Path:
     return cache_directory() / "found"
 
 
-def _place(configuration: Configuration, plan: Plan) -> Path | None:
-    """Where the answer is kept; None where the text does not tell all that it depends on."""
+def _place(configuration: Configuration, options: Plan) -> Path | None:
+    """Return the path of the cache entry, or None if the result may depend on more than source files."""
     files = _files(configuration.model)
     if files is None or not all(map(is_as_loaded, files)):
         return None
-    asked = (
+    inputs = (
         configuration.model,
         sorted(configuration.parameters.items()),
         configuration.bounds is not None,
         None if configuration.chances is None else configuration.chances.get(UNTIL, ""),
         configuration.engine,
-        plan.properties,
-        plan.engines,
+        options.properties,
+        options.engines,
     )
-    return _directory() / hashlib.sha256(f"{_checker()} {_digest(files)} {asked!r}".encode()).hexdigest()[:32]
+    return _directory() / hashlib.sha256(f"{_checker()} {_digest(files)} {inputs!r}".encode()).hexdigest()[:32]
 
 
 @cache
 def _files(model: str) -> tuple[Path, ...] | None:
-    """The files that tell all that the answers about a model depend on, if there are such."""
+    """Return the files that fully determine a model's results, or None if it is not cacheable."""
     try:
-        if has_tables(find_model(model)):  # the runs of actors are numbers that only one process knows
+        if has_tables(find_model(model)):  # actor states are numbered per process
             return None
-        found = dependencies_of(find_model(model))
-    except ConclaveError:  # told when it is checked
+        sources = dependencies_of(find_model(model))
+    except ConclaveError:  # reported when the configuration is checked
         return None
-    return found.files if found.are_all else None
+    return sources.files if sources.are_all else None
 
 
 @cache
 def _checker() -> str:
-    """Tells this checker, with Python and the libraries that it uses, from any other."""
-    needed = [one for one in requires("conclave") or () if "extra ==" not in one]
+    """Return a fingerprint of the checker's source, the Python version and the library versions."""
+    needed = [spec for spec in requires("conclave") or () if "extra ==" not in spec]
     libraries = []
-    for name in (re.split(r"[^\w.-]", one)[0] for one in needed):
-        with contextlib.suppress(PackageNotFoundError):  # one that this platform has no wheel of
+    for name in (re.split(r"[^\w.-]", spec)[0] for spec in needed):
+        with contextlib.suppress(PackageNotFoundError):  # not available on this platform
             libraries.append(f"{name} {version(name)}")
     return f"{sys.version} {sys.flags.optimize} {libraries} {_digest(checker_files())}"
 
 
 @cache
 def _digest(files: Iterable[Path]) -> str:
-    """Tells these files from any others, by place and content."""
     digest = hashlib.sha256()
     for path in files:
         digest.update(f"{path}\n".encode() + hashlib.sha256(path.read_bytes()).digest())
     return digest.hexdigest()
 
 
-def _found(place: Path | None, configuration: Configuration, plan: Plan) -> Checked | None:
-    """What is kept of a configuration, beside what is expected now; None if there is nothing of use."""
-    kept = None if place is None else read_kept(place)
-    if place is None or kept is None:
+def _found(path: Path | None, configuration: Configuration, options: Plan) -> Checked | None:
+    """Return the cached result, compared with the current expectations, or None on a miss."""
+    data = None if path is None else read_kept(path)
+    if path is None or data is None:
         return None
     try:
-        before = from_bytes(kept, lambda: model_of(configuration))
-        assert before.run is not None
-        checked = compare(configuration, before.run, plan.properties)
-    except ConclaveError:  # such as an expectation that makes no sense: told when it is checked
+        cached = from_bytes(data, lambda: model_of(configuration))
+        assert cached.run is not None
+        checked = compare(configuration, cached.run, options.properties)
+    except ConclaveError:  # such as an invalid expectation, which the real check reports
         return None
     with contextlib.suppress(OSError):
-        os.utime(place)
-    return replace(compare_opinions(checked, before.opinions, False), is_as_before=True)
+        os.utime(path)
+    return replace(compare_opinions(checked, cached.opinions, False), is_as_before=True)
 
 
 def _is_whole(checked: Checked) -> bool:
-    """Whether more time or memory would change nothing."""
-    run = checked.run
-    if run is None or run.figures is None or not run.figures.complete or checked.interrupted:
+    """Return whether more time or memory could not change the result."""
+    result = checked.run
+    if result is None or result.figures is None or not result.figures.complete or checked.interrupted:
         return False
-    asked = checked.configuration
-    is_counted = (bool(run.costs) or asked.bounds is None) and (run.chances is not None or asked.chances is None)
-    return is_counted and all(one.is_final for one in (*run.verdicts, *checked.opinions))
+    cfg = checked.configuration
+    is_counted = (bool(result.costs) or cfg.bounds is None) and (result.chances is not None or cfg.chances is None)
+    return is_counted and all(v.is_final for v in (*result.verdicts, *checked.opinions))
 
 
 def _keep(results: Mapping[Path, Checked]) -> None:
-    if not results or not are_untouched(checker_files()):  # workers read them, too
+    if not results or not are_untouched(checker_files()):  # workers import them later than this process
         return
-    for place, checked in results.items():
+    for path, checked in results.items():
         files = _files(checked.configuration.model)
         if files is not None and all(map(is_as_loaded, files)):
-            keep(place, to_bytes(checked))
+            keep(path, to_bytes(checked))
 
 
 def _tidy(directory: Path) -> None:
-    """Remove what was not asked for the longest time, where there is too much."""
     with contextlib.suppress(OSError):
         files = sorted(((path.stat(), path) for path in directory.iterdir()), key=lambda file: -file[0].st_mtime)
         size = 0

@@ -1,23 +1,23 @@
-"""Suite files: the configurations of a model, what is expected of each property, and the recorded sizes.
+"""The suite format: configurations of a model, with expected verdicts and recorded sizes.
 
 A suite is a TOML file::
 
     model = "bully"                       # a shipped name, or a path relative to the file
-    vacuous = ["validity"]                # properties that say nothing in any of the configurations
+    vacuous = ["validity"]                # properties that hold vacuously in all configurations
 
     [[configuration]]
     name = "one crash"
     parameters = { n = 3, crashes = 1 }
     expect = { uniqueness = "violated" }  # all other properties are expected to hold
-    because = { uniqueness = "…" }        # why; an empty reason fails until it is filled in
+    because = { uniqueness = "…" }        # an empty reason fails until it is filled in
     never = ["trust_again"]               # rules that are expected never to be enabled
-    large = true                          # only on request
-    engine = "bdd"                        # where the states are too many to be listed; there are no sizes then
-    properties = ["uniqueness"]           # those that were checked: one that is lost is a difference
-    states = 150                          # recorded sizes; --record writes them, and all else that is found
-    counterexamples = { uniqueness = 9 }  # recorded lengths of shortest counterexamples
-    bounds = { messages = [3, 6] }        # fewest and most until a leader is agreed on; {} asks --record to count
-    chances = { rounds = "8/3" }          # what is likely, see conclave chance; {} asks --record to find out
+    large = true                          # checked only with --large
+    engine = "bdd"                        # for too many states to enumerate; no sizes are recorded
+    properties = ["uniqueness"]           # the checked properties; dropping one is a difference
+    states = 150                          # --record writes this and the other results
+    counterexamples = { uniqueness = 9 }  # lengths of shortest counterexamples
+    bounds = { messages = [3, 6] }        # minimum and maximum until agreement; {} makes --record count them
+    chances = { rounds = "8/3" }          # see conclave chance; {} makes --record compute them
 """
 
 from __future__ import annotations
@@ -37,10 +37,10 @@ from conclave.runs.verdict import WHAT, Outcome
 from conclave.runs.words import printable
 
 SIZES = ("states", "transitions", "depth", "terminal")
-"""What is recorded of a state space."""
+"""The recorded statistics of a state space."""
 
 UNTIL = "until"
-"""Among chances: the name of the method that says whether has come what they are about."""
+"""The key in ``chances`` that names the goal predicate."""
 
 _KEYS = {
     "name",
@@ -61,7 +61,7 @@ _KEYS = {
 
 @dataclass(frozen=True)
 class Configuration:
-    """One entry of a suite. ``sizes``: the recorded ones."""
+    """One ``[[configuration]]`` table of a suite. Most fields correspond to the keys shown in the module docstring."""
 
     suite: Path
     index: int
@@ -75,18 +75,17 @@ class Configuration:
     sizes: dict[str, int]
     counterexamples: dict[str, int]
     vacuous: tuple[str, ...] = ()
-    """Properties that are expected to hold for an empty reason."""
     bounds: dict[str, list[int | str]] | None = None
-    """The recorded fewest and most of ``WHAT``; None where they are not to be counted."""
+    """Recorded minimum and maximum of each cost, or None if costs are not counted."""
     chances: dict[str, str] | None = None
-    """The recorded probability and averages; under ``UNTIL`` what is to come, if no leader; None if nobody asks."""
+    """Recorded probability and expected costs, and optionally the goal under ``UNTIL``. None if not requested."""
     properties: tuple[str, ...] = ()
-    """Those that were checked when it was recorded."""
+    """The properties that were checked at the time of recording."""
     engine: str = "explorer"
 
     @property
     def line(self) -> int:
-        """Where it begins in its suite, from 1; the first line if that cannot be told."""
+        """The line (from 1) at which the table begins, or 1 if that cannot be determined."""
         with suppress(OSError, UnicodeError, IndexError):
             lines = self.suite.read_text("utf-8-sig").splitlines()
             return [k for k, line in enumerate(lines, 1) if re.match(r"\s*\[\[\s*configuration\s*\]\]", line)][
@@ -95,33 +94,27 @@ class Configuration:
         return 1
 
     def expected(self, name: str) -> Outcome:
-        """What is expected of a property."""
         return self.expect.get(name, Outcome.HOLDS)
 
 
 @dataclass(frozen=True)
 class Suite:
-    """A suite file."""
-
     path: Path
     model: str
     configurations: tuple[Configuration, ...]
 
 
 def suite_files() -> list[Path]:
-    """The shipped suites, in order of name."""
     from conclave import specs
 
     return sorted(Path(next(iter(specs.__path__))).glob("*.toml"))
 
 
 def suites_in(folder: Path) -> list[Path]:
-    """The suites in a folder, in order of name: files that are about a model."""
     return list(filter(is_suite, sorted(folder.glob("*.toml"))))
 
 
 def is_suite(file: Path) -> bool:
-    """Whether a TOML file names a model and has configurations."""
     return bool(_ABOUT_A_MODEL.search(file.read_text("utf-8-sig", "replace")))
 
 
@@ -129,7 +122,7 @@ _ABOUT_A_MODEL = re.compile(r"^\s*model\s*=.*^\s*(\[\[\s*configuration\s*\]\]|co
 
 
 def find_suite(name: str) -> Path:
-    """The suite file that ``name`` stands for: a path, or the name of a shipped suite; raises ``UsageError``."""
+    """Resolve a path or the name of a shipped suite. Raise ``UsageError`` if there is no such suite."""
     path = Path(name)
     if path.suffix.lower() == ".toml":
         if not path.is_file():
@@ -139,17 +132,17 @@ def find_suite(name: str) -> Path:
         raise UsageError(f"{name} is a model, not a suite: conclave run {name} checks it")
     if path.is_dir():
         raise UsageError(f"{name} is a folder, not a suite; conclave check {name} checks the suites in it")
-    known = {file.stem: file for file in suite_files()}
-    if name not in known:
-        shipped = ", ".join(known)
+    by_name = {file.stem: file for file in suite_files()}
+    if name not in by_name:
+        shipped = ", ".join(by_name)
         raise UsageError(
             f"there is no suite {name or repr(name)}; shipped are {shipped}; a suite of your own is a .toml file"
         )
-    return known[name]
+    return by_name[name]
 
 
 def read_suite(path: Path) -> Suite:
-    """The suite in a file; raises ``UsageError`` with the place where it is not one."""
+    """Parse a suite. Raise ``UsageError`` with the location if it is invalid."""
     table = read_toml(path)
     model = table.get("model")
     if not isinstance(model, str):
@@ -162,11 +155,11 @@ def read_suite(path: Path) -> Suite:
         extra = f"{', '.join(sorted(unknown))} means nothing here; " if unknown else ""
         raise UsageError(f"{path}: {extra}a suite has a model and one or more [[configuration]] tables")
     vacuous = names(table, "vacuous", str(path))
-    found = tuple(_configuration(path, k, model, entry, vacuous) for k, entry in enumerate(entries))
-    for name, count in Counter(one.name for one in found).items():
+    configurations = tuple(_configuration(path, k, model, entry, vacuous) for k, entry in enumerate(entries))
+    for name, count in Counter(config.name for config in configurations).items():
         if count > 1:
             raise UsageError(f"{path}: two configurations are called {name!r}")
-    return Suite(path, model, found)
+    return Suite(path, model, configurations)
 
 
 def _configuration(path: Path, index: int, model: str, entry: Any, vacuous: Sequence[str]) -> Configuration:
@@ -180,12 +173,12 @@ def _configuration(path: Path, index: int, model: str, entry: Any, vacuous: Sequ
     if not name.strip() or "\n" in name or printable(name) != name:
         raise UsageError(f"{place}: name = {name!r}; a name is one line of printable characters")
     expect = {}
-    for key, word in table_in(entry, "expect", place).items():
+    for key, value in table_in(entry, "expect", place).items():
         try:
-            expect[plain(key)] = Outcome(word)
+            expect[plain(key)] = Outcome(value)
         except ValueError:
-            words = ", ".join(f'"{outcome.value}"' for outcome in Outcome)
-            raise UsageError(f"{place}: {key} = {word!r}; an expectation is one of {words}") from None
+            allowed = ", ".join(f'"{outcome.value}"' for outcome in Outcome)
+            raise UsageError(f"{place}: {key} = {value!r}; an expectation is one of {allowed}") from None
     return Configuration(
         path,
         index,
@@ -219,10 +212,10 @@ def _engine(entry: dict[str, Any], place: str) -> str:
 def _bounds(entry: dict[str, Any], place: str) -> dict[str, list[int | str]] | None:
     if "bounds" not in entry:
         return None
-    table = {plain(what): pair for what, pair in table_in(entry, "bounds", place).items()}
-    for what, pair in table.items():
+    table = {plain(key): pair for key, pair in table_in(entry, "bounds", place).items()}
+    for key, pair in table.items():
         fits = isinstance(pair, list) and len(pair) == 2 and all(isinstance(end, int | str) for end in pair)
-        if what not in WHAT or not fits:
+        if key not in WHAT or not fits:
             raise UsageError(
                 f"{place}: bounds are the fewest and the most: bounds = {{ messages = [3, 6], steps = [4, 9] }}; "
                 'in place of a number "unbounded" or "no such run"'

@@ -1,4 +1,4 @@
-"""The suites that are about a model: shipped ones, and those that stand beside its file."""
+"""Finds the suites of a model, among the shipped ones and those next to its file."""
 
 from __future__ import annotations
 
@@ -11,31 +11,31 @@ from conclave.checking.suites.suite import Configuration, Suite, read_suite, sui
 from conclave.language.model import Model
 
 
-def suites_about(model: type[Model], others: Sequence[Suite] = ()) -> list[Suite]:
-    """Those beside its file and among the others, or else those that are shipped for a model of this name.
+def suites_about(model: type[Model], extra: Sequence[Suite] = ()) -> list[Suite]:
+    """Return the model's suites from its folder and from ``extra``, or else the shipped suites of the same name.
 
-    The latter are for versions of the shipped model alone, which have all parameters that they name.
+    Shipped suites apply only if the model has all their parameters, as a version of the shipped model does.
     """
     file = Path(getattr(sys.modules[model.__module__], "__file__", None) or "-").resolve()
-    beside = [read_suite(path) for path in suites_in(file.parent)]
-    own = [
+    adjacent = [read_suite(path) for path in suites_in(file.parent)]
+    matching = [
         suite
-        for suite in (*beside, *(one for one in others if one.path.parent != file.parent))
+        for suite in (*adjacent, *(s for s in extra if s.path.parent != file.parent))
         if _names(suite, file, model)
     ]
-    if own:
-        return own
+    if matching:
+        return matching
     shipped = [suite for suite in map(read_suite, suite_files()) if suite.model == name_of(model)]
-    named = {name for suite in shipped for one in suite.configurations for name in one.parameters}
+    named = {name for suite in shipped for config in suite.configurations for name in config.parameters}
     return shipped if named <= model.declared_parameters.keys() else []
 
 
 def _names(suite: Suite, file: Path, model: type[Model]) -> bool:
-    path, _, title = suite.model.partition(":")
-    return Path(path).resolve() == file and title in ("", model.__name__, name_of(model))
+    path, _, class_name = suite.model.partition(":")
+    return Path(path).resolve() == file and class_name in ("", model.__name__, name_of(model))
 
 
 def quickest_first(suites: list[Suite]) -> list[Configuration]:
-    """Their configurations that are not large, in order of their recorded sizes."""
-    small = [one for suite in suites for one in suite.configurations if not one.large]
-    return sorted(small, key=lambda one: one.sizes.get("states", 0))
+    """Return the configurations that are not marked as large, sorted by recorded number of states."""
+    small = [config for suite in suites for config in suite.configurations if not config.large]
+    return sorted(small, key=lambda config: config.sizes.get("states", 0))

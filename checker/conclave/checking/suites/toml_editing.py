@@ -1,4 +1,4 @@
-"""Changes to a TOML file that leave its comments and its layout as they are."""
+"""Edits TOML documents while preserving their comments and layout."""
 
 from __future__ import annotations
 
@@ -10,14 +10,14 @@ import tomlkit
 from conclave.runs.claims import plain
 
 Place = tuple[str, ...]
-"""A key of a table, and for a table there the name in it: ``("expect", "uniqueness")``."""
+"""The keys that lead to a value in nested tables, such as ``("expect", "uniqueness")``."""
 
 
-def put(table: Any, place: Place, value: Any) -> None:
-    """Give a place in a table a value, or clear it if that is None."""
-    first, *rest = place
-    key = next((known for known in table if plain(known) == plain(first)), first.replace(" ", "_"))
-    after = _taken_off(table)
+def put(table: Any, path: Place, value: Any) -> None:
+    """Set the value at ``path``, or remove it if ``value`` is None."""
+    first, *rest = path
+    key = next((existing for existing in table if plain(existing) == plain(first)), first.replace(" ", "_"))
+    trailer = _taken_off(table)
     if rest:
         inner = table.get(key, {})
         is_inline = not isinstance(inner, tomlkit.items.Table)
@@ -28,40 +28,40 @@ def put(table: Any, place: Place, value: Any) -> None:
         table.pop(key, None)
     else:
         table[key] = value
-    if after:
-        table.value.body.extend(after)
+    if trailer:
+        table.value.body.extend(trailer)
 
 
 def put_names(table: Any, key: str, names: Collection[str]) -> None:
-    """Give a list of names others, in their order; those that stay keep their comments. Without any, it is removed."""
-    there = table.get(key, [])
-    if not names or not there:
+    """Update a list of names. Remaining names keep their comments, and an empty list is removed."""
+    array = table.get(key, [])
+    if not names or not array:
         put(table, (key,), [*names] or None)
         return
     wanted = {*map(plain, names)}
-    for name in [name for name in there if plain(name) not in wanted]:
-        there.remove(name)
-    known = {*map(plain, there)}
+    for name in [name for name in array if plain(name) not in wanted]:
+        array.remove(name)
+    present = {*map(plain, array)}
     for name in names:
-        if plain(name) not in known:
-            there.append(name)
+        if plain(name) not in present:
+            array.append(name)
 
 
 def _inline(content: dict[str, Any]) -> Any:
-    """A table in one line, made anew: one that is changed in place loses its layout."""
+    """Build a new inline table, because editing one in place ruins its layout."""
     table = tomlkit.inline_table()
     table.update(content)
     return table
 
 
 def _taken_off(table: Any) -> list[Any]:
-    """The comments and empty lines at the end of a table, which belong to the next one: taken off, to be put back."""
+    """Remove and return the comments and blank lines at the end of a table. They belong to the next table."""
     if not isinstance(table, tomlkit.items.Table):
         return []
     body = table.value.body
     first = len(body)
     while first and body[first - 1][0] is None:
         first -= 1
-    after = body[first:]
+    trailer = body[first:]
     del body[first:]
-    return list(after)
+    return list(trailer)

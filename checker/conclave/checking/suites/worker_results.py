@@ -1,8 +1,7 @@
-"""What a worker process has found out about a configuration, as bytes that its parent can read.
+"""Serializes results, for transfer between processes and for the result cache.
 
-Nothing in them is the author's own: the classes of a model may stand in a file that others have not loaded, or under
-names that cannot be imported. Values are told by their place in their type. Whoever reads the bytes binds the model
-anew, and replays the runs.
+The data refers to none of the user's classes, which the reader may be unable to import. Values are encoded as the
+leaves of their types. The reader binds the model again and replays the traces.
 """
 
 from __future__ import annotations
@@ -27,16 +26,15 @@ from conclave.runs.verdict import Verdict
 
 
 def to_bytes(checked: Checked | Verdict) -> bytes:
-    """A result, to be passed on to another process."""
     target = io.BytesIO()
     _Writer(target).dump(checked)
     return target.getvalue()
 
 
-def from_bytes(data: bytes, bound: Callable[[], Model]) -> Checked:
-    """The result that another process has passed on. bound: gives its model, with its parameters known."""
-    found: Checked = _Reader(io.BytesIO(data), bound).load()
-    return found
+def from_bytes(data: bytes, make_model: Callable[[], Model]) -> Checked:
+    """Deserialize a result. ``make_model`` returns its model with the parameters bound."""
+    result: Checked = _Reader(io.BytesIO(data), make_model).load()
+    return result
 
 
 _ModelKey = tuple[tuple[tuple[str, int], ...], tuple[str, ...]]
@@ -44,26 +42,26 @@ _ModelKey = tuple[tuple[tuple[str, int], ...], tuple[str, ...]]
 
 
 class _Writer(pickle.Pickler):
-    def persistent_id(self, thing: Any) -> _ModelKey | None:
-        if not isinstance(thing, Model):
+    def persistent_id(self, obj: Any) -> _ModelKey | None:
+        if not isinstance(obj, Model):
             return None
-        return tuple(enlarged(thing).items()), tuple(part.name for part in thing.counting if part.is_by_node)
+        return tuple(enlarged(obj).items()), tuple(part.name for part in obj.counting if part.is_by_node)
 
-    def reducer_override(self, thing: Any) -> Any:
-        if isinstance(thing, Position):
-            return Position, (as_sent(thing.file), thing.line, thing.column)
-        if not isinstance(thing, Trace):
+    def reducer_override(self, obj: Any) -> Any:
+        if isinstance(obj, Position):
+            return Position, (as_sent(obj.file), obj.line, obj.column)
+        if not isinstance(obj, Trace):
             return NotImplemented
-        types = thing.model.variables.values()
-        initial = [of.split(value) for of, value in zip(types, thing.initial, strict=True)]
-        steps = [(one.step.rule, [a.type.split(a.value) for a in one.step.arguments]) for one in thing]
-        return _replayed, (thing.model, initial, steps, thing.loop_start, thing.remark)
+        types = obj.model.variables.values()
+        initial = [t.split(value) for t, value in zip(types, obj.initial, strict=True)]
+        steps = [(s.step.rule, [a.type.split(a.value) for a in s.step.arguments]) for s in obj]
+        return _replayed, (obj.model, initial, steps, obj.loop_start, obj.remark)
 
 
 class _Reader(pickle.Unpickler):
-    def __init__(self, source: io.BytesIO, bound: Callable[[], Model]) -> None:
+    def __init__(self, source: io.BytesIO, make_model: Callable[[], Model]) -> None:
         super().__init__(source)
-        self._bound = cache(lambda sizes, lost: forgetting(_with_sizes(bound(), dict(sizes)), lost))
+        self._bound = cache(lambda sizes, dead: forgetting(_with_sizes(make_model(), dict(sizes)), dead))
 
     def persistent_load(self, key: _ModelKey) -> Model:
         return self._bound(*key)
@@ -74,11 +72,11 @@ def _with_sizes(model: Model, sizes: dict[str, int]) -> Model:
 
 
 def _replayed(model: Model, initial: list[Any], steps: list[Any], loop_start: int | None, remark: str) -> Trace:
-    state = tuple(of.join(leaves) for of, leaves in zip(model.variables.values(), initial, strict=True))
+    state = tuple(t.join(leaves) for t, leaves in zip(model.variables.values(), initial, strict=True))
     rules = {rule.name: rule for rule in model.rules}
-    made = [
-        Step(name, tuple(Argument(title, of, of.join(at)) for (title, of), at in zip(taken, values, strict=True)))
+    decoded = [
+        Step(name, tuple(Argument(arg, t, t.join(leaves)) for (arg, t), leaves in zip(params, values, strict=True)))
         for name, values in steps
-        for taken in [taken_by(model, rules[name])]
+        for params in [taken_by(model, rules[name])]
     ]
-    return replace(replay(model, state, made, loop_start), remark=remark)
+    return replace(replay(model, state, decoded, loop_start), remark=remark)
