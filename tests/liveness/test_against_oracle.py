@@ -48,7 +48,7 @@ def compare_linear(seed: int, kind: str) -> bool:
 
 @pytest.mark.parametrize("chunk", range(CHUNKS))
 @pytest.mark.parametrize("kind", KINDS)
-def test_linear_time(kind: str, chunk: int) -> None:
+def test_ltl(kind: str, chunk: int) -> None:
     verdicts = [compare_linear(seed, kind) for seed in range(chunk, EXAMPLES, CHUNKS)]
     assert 0.15 < sum(verdicts) / len(verdicts) < 0.85, "the random cases no longer tell right from wrong"
 
@@ -92,6 +92,6 @@ def test_cycles_against_networkx(monkeypatch: pytest.MonkeyPatch, near: int) -> 
     assert answers == {False, True}
 
 
-def test_kinds_are_what_the_oracle_takes_them_for() -> None:
+def test_fairness_kinds_agree_with_the_oracle() -> None:
     case = random_case(Random(7))
     assert [kind is Kind.STRONG for kind in fairness_of(case).kinds] == case.strong

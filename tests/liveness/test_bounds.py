@@ -143,7 +143,7 @@ def test_bounds_of_random_graphs() -> None:
         compare_bounds(seed)
 
 
-def test_the_lightest_run_takes_no_needless_steps() -> None:
+def test_the_cheapest_run_takes_no_needless_steps() -> None:
     for seed in range(EXAMPLES // 5):
         rng = Random(f"lightest {seed}")
         case = random_case(rng)
@@ -169,7 +169,7 @@ def test_the_lightest_run_takes_no_needless_steps() -> None:
         assert len(found.path.steps) == steps
 
 
-def test_the_lightest_ways_in_wide_graphs() -> None:
+def test_cheapest_paths_in_wide_graphs() -> None:
     states, degree = 200, 6
     for seed in range(30):
         rng = np.random.default_rng(seed)
@@ -196,7 +196,7 @@ def test_the_nearest_heavy_cycle_is_the_witness() -> None:
         assert found.most.lasso.states == (0, near)
 
 
-def test_an_unfair_cycle_is_told_from_a_fair_one() -> None:
+def test_unfair_and_fair_cycles_are_distinguished() -> None:
     # 0 spins, and is free to go to 1
     graph = Graph.from_arrays([0, 2, 2], [0, 1], [0, 1], [0])
     goal = [False, True]

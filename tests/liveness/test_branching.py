@@ -53,7 +53,7 @@ def test_with_and_without_reversed_transitions(monkeypatch: pytest.MonkeyPatch) 
             compare_branching(seed)
 
 
-def test_branching_time() -> None:
+def test_ctl() -> None:
     verdicts = [compare_branching(seed) for seed in range(EXAMPLES)]
     assert 0.15 < sum(verdicts) / len(verdicts) < 0.85
 
@@ -63,7 +63,7 @@ def line(atom_p: list[bool]) -> tuple[Graph, dict]:
     return Graph.from_arrays([0, 2, 3, 3], [0, 1, 2], [0, 1, 2], [0]), arrays({"p": atom_p})
 
 
-def test_the_run_leads_to_the_nearest_state_from_which_nothing_can_be_mended() -> None:
+def test_the_counterexample_ends_in_the_nearest_unrecoverable_state() -> None:
     graph, atoms = line([True, False, False])
     result = decide.check(graph, recoverable("p"), atoms)
     assert not result.holds
@@ -85,7 +85,7 @@ def test_fairness_is_not_assumed() -> None:
     assert decide.check(graph, EF("p"), atoms).holds
 
 
-def test_mixing_linear_and_branching_time_is_refused() -> None:
+def test_mixing_ltl_and_ctl_is_refused() -> None:
     graph, atoms = line([True, True, True])
     for claim in (eventually(EF("p")), AG(eventually("p")), AG(step("go")), EF("p") & eventually("p")):
         with pytest.raises(UsageError, match="mixes linear and branching time"):

@@ -33,7 +33,7 @@ def found(arena: Arena, region: Int32Array) -> set[frozenset[int]]:
     return {frozenset(fair.members(k).tolist()) for k in range(fair.count)}
 
 
-def test_where_cycles_are_and_everywhere(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_trimming_does_not_change_the_fair_sccs(monkeypatch: pytest.MonkeyPatch) -> None:
     rng = Random("components")
     some = 0
     for _ in range(EXAMPLES):
@@ -46,7 +46,7 @@ def test_where_cycles_are_and_everywhere(monkeypatch: pytest.MonkeyPatch) -> Non
     assert EXAMPLES // 4 < some < EXAMPLES
 
 
-def test_what_peeling_leaves() -> None:
+def test_trimming_keeps_the_vertices_reachable_from_cycles() -> None:
     """The nodes on cycles of the region, and what they lead to there."""
     rng = Random("peeling")
     for _ in range(EXAMPLES):
@@ -64,7 +64,7 @@ def test_what_peeling_leaves() -> None:
         assert left == len(expected)
 
 
-def test_too_many_edges_to_one_node() -> None:
+def test_in_degree_overflow() -> None:
     """They are not counted; all components are looked for then."""
     hub = 300
     graph = Graph.from_arrays(

@@ -140,7 +140,7 @@ KEYS = {
 
 @pytest.mark.parametrize("kind", ["weak", "strong"])
 @pytest.mark.parametrize("per", KEYS)
-def test_a_group_is_what_its_premise_says(kind, per):
+def test_a_group_is_equivalent_to_its_ltl_premise(kind, per):
     groups = [[one for one in STEPS if KEYS[per](one) == key] for key in dict.fromkeys(map(KEYS[per], STEPS))]
     for seed in range(cases(4) // 2):
         table = random_table(f"{seed} {kind} {per}")

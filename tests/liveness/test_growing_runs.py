@@ -61,7 +61,7 @@ class InOrder(Model):
         return eventually(self.is_overtaken)
 
 
-def test_no_message_is_put_off_for_ever_where_each_arrives_in_time() -> None:
+def test_no_message_starves_if_each_arrives_in_time() -> None:
     """The second of the two is always there and never taken, but it is another one each time."""
     verdict = ask(Request(InOrder())).verdict("one overtakes")
     assert verdict.outcome is Outcome.VIOLATED
@@ -70,7 +70,7 @@ def test_no_message_is_put_off_for_ever_where_each_arrives_in_time() -> None:
     assert verdict.trace.loop_start == 1
 
 
-def test_a_message_that_stays_is_owed_its_arrival() -> None:
+def test_fairness_delivers_a_message_that_stays_in_transit() -> None:
     class Fixed(Model):
         """Ticket 0 and ticket 1 are sent again as soon as they arrive."""
 
@@ -102,7 +102,7 @@ def test_a_message_that_stays_is_owed_its_arrival() -> None:
     assert ask(Request(Fixed())).verdict("second arrives").outcome is Outcome.HOLDS
 
 
-def test_one_kind_of_numbers_grows_and_the_messages_of_another_are_owed() -> None:
+def test_growth_of_one_counter_type_keeps_fairness_for_another() -> None:
     class TwoKinds(Model):
         """A clock ticks for ever; a ballot is on its way, and has to arrive."""
 
@@ -166,7 +166,7 @@ class InTwoOrders(InOrder):
         self.next_voucher()
 
 
-def test_several_kinds_of_numbers_may_grow_together() -> None:
+def test_several_counter_types_may_grow_together() -> None:
     assert ask(Request(InTwoOrders())).verdict("one overtakes").outcome is Outcome.VIOLATED
 
 
@@ -206,6 +206,6 @@ class Clear(Heartbeats):
         self.heard = 1
 
 
-def test_what_is_sent_again_with_another_number_arrives_if_that_is_promised() -> None:
+def test_strong_fairness_delivers_retransmissions_with_new_counters() -> None:
     lost, found = (ask(Request(kind())).verdict("one arrives") for kind in (Faint, Clear))
     assert (lost.outcome, found.outcome) == (Outcome.VIOLATED, Outcome.HOLDS)

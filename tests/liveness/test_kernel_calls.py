@@ -59,7 +59,7 @@ def test_ctrl_c_does_not_wait_for_a_kernel(monkeypatch: pytest.MonkeyPatch) -> N
     assert ended.wait(60)
 
 
-def test_a_problem_in_the_thread_is_told(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_an_error_in_the_thread_is_raised_in_the_caller(monkeypatch: pytest.MonkeyPatch) -> None:
     class Kernels:
         def mark_before(self, *_: int) -> int:
             raise MemoryError("none left")

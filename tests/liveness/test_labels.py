@@ -44,7 +44,7 @@ def test_renumbering_changes_nothing_else(model: Model, monkeypatch: pytest.Monk
     assert dense.fairness.kinds == plain.fairness.kinds
 
 
-def test_messages_tell_labels_of_a_fifo_link_apart() -> None:
+def test_messages_distinguish_labels_of_a_fifo_link() -> None:
     runs = runs_of(Alternate())
     deliveries = np.flatnonzero(runs.named("on_word"))
     assert len(deliveries) == 2  # PING and PONG have the same label in the system
@@ -62,7 +62,7 @@ def test_labels_without_transitions(monkeypatch: pytest.MonkeyPatch) -> None:
     assert not found.named("draw").any()
 
 
-def test_labels_that_tell_no_message_there_is() -> None:
+def test_labels_with_invalid_message_codes() -> None:
     runs = runs_of(Bully(n=2, order=ANY))  # three kinds of messages, packed in two bits
     deliveries = set(np.flatnonzero(runs.named("on_message")).tolist())
     assert deliveries and deliveries <= set(runs.graph.labels.tolist())
@@ -78,12 +78,12 @@ def test_labels_that_tell_no_message_there_is() -> None:
         (ChangRoberts(n=2, crashes=1, restarts=1, duplicates=UNLIMITED), []),  # emptied by a crash; copies in front
     ],
 )
-def test_heads_replaced(model: Model, links: list[str]) -> None:
+def test_queues_with_unstable_head(model: Model, links: list[str]) -> None:
     system = compile_model(model, [])
     assert [system.cells[number].name for number in sorted(heads_replaced(system))] == links
 
 
-def test_drawn_parameters_share_a_fairness_group() -> None:
+def test_random_parameters_share_a_fairness_group() -> None:
     system = compile_model(Draws())
     fairness = Labels(system, np.arange(system.labels, dtype=np.uint32)).fairness()
     groups: dict[int, list[str]] = {}

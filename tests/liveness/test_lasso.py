@@ -69,7 +69,7 @@ def test_a_counterexample_is_confirmed() -> None:
     assert check_lasso(RUN, always(eventually("p")), ()) == []
 
 
-def test_a_run_that_satisfies_the_formula_is_none() -> None:
+def test_a_satisfying_run_is_no_counterexample() -> None:
     assert check_lasso(RUN, eventually("q"), ()) == ["the run satisfies eventually(q)"]
 
 
@@ -94,7 +94,7 @@ def test_a_loop_must_be_fair() -> None:
         assert check_lasso(run, eventually("x"), (STRONG,)) == ([] if strong else [unfair.format("strong")])
 
 
-def test_branching_time_has_no_lassos() -> None:
+def test_ctl_has_no_lassos() -> None:
     with pytest.raises(UsageError, match="not a formula of linear time"):
         evaluate(RUN, EF("p"))
 
@@ -108,7 +108,7 @@ def test_a_lasso_must_be_a_run() -> None:
     assert check_run(graph, Lasso(0, ((7, 1),), ((8, 2),))) == ["the loop does not close"]
 
 
-def test_the_same_run_is_written_as_short_as_possible() -> None:
+def test_folding_gives_the_shortest_equivalent_lasso() -> None:
     once = ((1, 5), (2, 6))
     assert folded(Lasso(6, (), once * 3)) == Lasso(6, (), once)
     assert folded(Lasso(6, once * 2, once)) == Lasso(6, (), once)

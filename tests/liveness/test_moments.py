@@ -51,7 +51,7 @@ def test_random_graphs(monkeypatch: pytest.MonkeyPatch, chunk: int) -> None:
     assert 0.2 < sum(found) / len(found) < 0.9
 
 
-def test_what_is_awaited_and_there_from_the_start() -> None:
+def test_goals_that_hold_initially() -> None:
     for seed in range(cases(200)):
         rng = Random(f"at first {seed}")
         case = random_case(rng)
@@ -70,7 +70,7 @@ def test_what_is_awaited_and_there_from_the_start() -> None:
             assert (fulfilled_at_first(graph, claim, valuation) is not None) == expected, f"seed {seed}: {claim}"
 
 
-def test_operators_of_time_are_refused() -> None:
+def test_temporal_operators_are_refused() -> None:
     case = random_case(Random(1))
     with pytest.raises(UsageError, match="one moment"):
         some_moment(graph_of(case), eventually("p"), Valuation(arrays(case.atoms), {}))

@@ -71,7 +71,7 @@ def test_products_of_random_graphs(monkeypatch: pytest.MonkeyPatch, room: int) -
 
 
 @pytest.mark.parametrize("room", [1, products.FIRST_ROOM])
-def test_a_product_takes_no_more_than_its_room(monkeypatch: pytest.MonkeyPatch, room: int) -> None:
+def test_a_product_respects_its_memory_limit(monkeypatch: pytest.MonkeyPatch, room: int) -> None:
     monkeypatch.setattr(products, "FIRST_ROOM", room)
     # 0 leads to nine others, which lead to themselves; the automaton reads everything
     case = oracle.Case([[(0, k) for k in range(1, 10)], *([(0, k)] for k in range(1, 10))], [0], {}, {}, [-1], [])

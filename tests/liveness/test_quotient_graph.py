@@ -145,7 +145,7 @@ class Tickets(Model):
         return self.served
 
 
-def test_runs_with_endless_numbers_take_all_states() -> None:
+def test_unbounded_counters_need_the_full_graph() -> None:
     request = Request(Tickets(), "model", (), MEMORY, threads=1)
     some = ask(request)
     assert some.figures is not None and some.figures.representatives is not None

@@ -34,12 +34,12 @@ def meant(model: Model, text: str) -> set[str]:
     return found
 
 
-def test_a_rule_means_all_its_steps() -> None:
+def test_a_rule_name_matches_all_its_steps() -> None:
     assert meant(Ties(), "draw") == {f"draw(i={i}, x={x})" for i in (0, 1) for x in (0, 1)}
     assert meant(Ties(), "judge") == {"judge()"}
 
 
-def test_arguments_choose_among_them() -> None:
+def test_arguments_select_among_a_rules_steps() -> None:
     assert meant(Ties(), "draw(i=1)") == {"draw(i=1, x=0)", "draw(i=1, x=1)"}
     assert meant(Ties(), "draw(x=0, i=1)") == {"draw(i=1, x=0)"}
     assert meant(Overtaking(order=ANY), "on_word(word=PING)") == {"on_word(i=1, sender=0, word=PING)"}
@@ -62,7 +62,7 @@ def test_several_names() -> None:
         (ChangRoberts(), "on_identity(candidate=1)", "to ask for are: i=..., sender=..."),
     ],
 )
-def test_names_that_there_are_not(model: Model, text: str, message: str) -> None:
+def test_unknown_names_are_refused(model: Model, text: str, message: str) -> None:
     with pytest.raises(UsageError, match=message):
         step_names(model, text)
 

@@ -36,7 +36,7 @@ ATOMS = {"end": np.array([False, False, True])}
 STEPS = {"fault": np.array([True, False])}
 
 
-def test_who_rests_stays_in_a_copy() -> None:
+def test_ltl_stuttering_leads_to_a_copy() -> None:
     found = resting(GRAPH, FAIRNESS, copies=True)
     assert found.idle.tolist() == [0]
     assert found.graph.states == 4 and found.graph.transitions == 3
@@ -48,7 +48,7 @@ def test_who_rests_stays_in_a_copy() -> None:
     assert found.fairness.group(2) == -1
 
 
-def test_who_rests_goes_round_in_branching_time() -> None:
+def test_ctl_stuttering_is_a_self_loop() -> None:
     found = resting(GRAPH, FAIRNESS, copies=False)
     assert found.graph.states == 3
     assert list(found.graph.successors(0)) == [(0, 1), (2, 0)]
@@ -67,7 +67,7 @@ def test_who_rests_goes_round_in_branching_time() -> None:
         (EX(~atom("end")), True),
     ],
 )
-def test_formulas_with_rest(claim, holds: bool) -> None:
+def test_formulas_with_stuttering(claim, holds: bool) -> None:
     branching = not any(name in str(claim) for name in ("eventually", "step"))
     found = resting(GRAPH, FAIRNESS, copies=not branching)
     atoms = {name: found.extended(values) for name, values in ATOMS.items()}
@@ -75,7 +75,7 @@ def test_formulas_with_rest(claim, holds: bool) -> None:
     assert check(found.graph, claim, atoms, steps, found.fairness).holds == holds
 
 
-def test_random_graphs_gain_what_is_idle_and_nothing_else() -> None:
+def test_only_idle_states_gain_a_stuttering_edge() -> None:
     for seed in range(cases(300)):
         case = random_case(Random(f"rest {seed}"))
         graph = graph_of(case)
@@ -92,7 +92,7 @@ def test_random_graphs_gain_what_is_idle_and_nothing_else() -> None:
             assert all(not list(found.graph.successors(s)) for s in range(len(case.edges), found.graph.states))
 
 
-def test_what_can_be_reached_does_not_depend_on_staying() -> None:
+def test_stuttering_preserves_reachability() -> None:
     """Formulas about reaching alone hold in the same states of the graph as it is; others may not."""
     reaching = different = 0
     for seed in range(cases(1000)):

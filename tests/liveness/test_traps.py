@@ -98,7 +98,7 @@ def test_an_unfair_loop_is_not_reported() -> None:
     assert not decide(one, eventually("done"), {"done": {1}}).holds
 
 
-def test_a_terminal_state_stutters_for_ever() -> None:
+def test_a_terminal_state_stutters_forever() -> None:
     edges = [(0, "a", 1)]
     result = decide(edges, eventually("done"), {"done": set()}, weak="a")
     assert result.lasso is not None
@@ -147,7 +147,7 @@ def test_a_fair_component_two_levels_down() -> None:
     assert {target for _, target in result.lasso.loop} == {2, 3}
 
 
-def test_what_is_left_after_refinement_must_be_weakly_fair() -> None:
+def test_a_refined_scc_must_be_weakly_fair() -> None:
     # strong g at 0 sends the run to 1 <-> 2, where weak w is always enabled and leads out
     edges = [(0, "a", 1), (1, "b", 2), (2, "c", 1), (2, "d", 0), (0, "g", 3), (1, "w", 3), (2, "w", 3)]
     assert decide(edges, eventually("done"), {"done": {3}}, strong="g", weak="w").holds
@@ -160,7 +160,7 @@ def test_fairness_counts_in_the_whole_graph_not_in_the_part_that_avoids_the_goal
     assert decide(edges, eventually("done"), {"done": {1}}, weak="g").holds
 
 
-def test_a_step_is_told_from_another_between_the_same_states() -> None:
+def test_parallel_transitions_are_distinguished() -> None:
     edges = [(0, "a", 1), (0, "b", 1), (1, "c", 0)]
     claim = always(implies(step("a"), next_("here")))
     assert decide(edges, claim, {"here": {1}}).holds
@@ -171,7 +171,7 @@ def test_a_step_is_told_from_another_between_the_same_states() -> None:
     assert not decide(edges, always_eventually(step("a")), {}, weak="a").holds
 
 
-def test_drawn_values_share_a_group() -> None:
+def test_random_values_share_a_group() -> None:
     # one instance draws 1 or 2; fairness asks for the instance, not for each value
     graph = Graph.from_arrays([0, 2, 2], [0, 1], [0, 1], [0])
     atoms = {"done": np.array([False, True])}

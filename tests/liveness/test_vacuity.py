@@ -50,12 +50,12 @@ def test_an_antecedent_that_is_never_true_is_reported() -> None:
     )
 
 
-def test_an_antecedent_that_comes_true_is_not() -> None:
+def test_a_satisfiable_antecedent_is_not_reported() -> None:
     assert vacuous(leads_to("start", "end")) is None
     assert vacuous(always(implies(step("go"), eventually("end")))) is None
     assert vacuous(implies(always_eventually("end"), eventually("end"))) is None
     assert vacuous(AG(implies("start", EF("end")))) is None
 
 
-def test_the_search_for_it_can_be_left_out() -> None:
+def test_vacuity_detection_can_be_disabled() -> None:
     assert vacuous(leads_to("lost", "start"), finds_vacuity=False) is None

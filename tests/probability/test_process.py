@@ -21,7 +21,7 @@ from tests.random_cases import cases
 
 
 @pytest.mark.parametrize("name", MODELS)
-def test_certain_is_what_all_fair_runs_reach(name: str) -> None:
+def test_a_goal_of_all_fair_runs_has_probability_one(name: str) -> None:
     make, predicates, _ = MODELS[name]
     for seed in range(cases(8)):
         model = with_random_fairness(make(), Random(f"{name} {seed}"))

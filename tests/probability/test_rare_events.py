@@ -72,7 +72,7 @@ def test_exactly_99_of_100_suffice() -> None:
     assert chances(Beats, "elects", k=1, loss="0.9").distribution.quantile == 2
 
 
-def test_a_large_process_leaves_iteration_if_that_does_not_end() -> None:
+def test_a_large_mdp_is_solved_exactly_if_iteration_is_slow() -> None:
     with patch.object(values, "SMALL", 0):
         assert chances(Beats, "elects", k=5).averages[0].most == Value.exactly(10101010100)
 
@@ -84,7 +84,7 @@ def test_against_storm(seed: int) -> None:
 
 
 @pytest.mark.filterwarnings("ignore:the model has only one state")
-def test_what_is_never_drawn_is_no_step_for_any_engine() -> None:
+def test_an_outcome_of_probability_zero_is_no_step() -> None:
     for engine in ("explorer", "bmc"):
         assert check(Beats, loss=0, engine=engine).holds
         assert "quiet" in check(Beats, loss="1e-9", engine=engine).violated
@@ -137,12 +137,12 @@ def test_a_probability_that_is_no_number_is_refused(text: str) -> None:
 
 
 @pytest.mark.parametrize("counted", [["beat"], {"a": 3}, {"a": ()}, {3: "beat"}, {"a": "beet"}])
-def test_what_cannot_be_counted_is_told(counted) -> None:
+def test_an_invalid_counter_is_reported(counted) -> None:
     with pytest.raises(ModelMistake, match="counted of"):
         chances(type("Odd", (Beats,), {"counted": counted}), "elects")
 
 
-def test_storm_can_be_asked_about_any_counter(tmp_path) -> None:
+def test_storm_can_query_any_counter(tmp_path) -> None:
     names = ["tries/run", "tries run", "3", "Zähler", "max", "", "x" * 200, "time", "steps"]
     assert len(set(reward_names(names).values())) == len(names)
     stormpy, file = pytest.importorskip("stormpy", "2"), tmp_path / "beats.umb"
@@ -170,7 +170,7 @@ class Lane(Model):
         return self.place == 1
 
 
-def test_the_least_is_told_if_some_scheduler_misses_the_goal() -> None:
+def test_the_minimum_is_reported_if_some_scheduler_misses_the_goal() -> None:
     (tries,) = chances(Lane, "arrived").averages
     assert (tries.least, tries.most) == (Value.exactly(Fraction(500, 187)), None)
     assert "may never be reached" in tries.why_no_most
@@ -218,7 +218,7 @@ def test_nothing_is_rounded_to_0_or_1_that_is_neither() -> None:
             assert rounded(number) not in ("0", "1") and percent(number) not in ("0.00", "100.00")
 
 
-def test_who_runs_out_of_time_is_told_how_far_it_is() -> None:
+def test_a_timeout_reports_the_progress() -> None:
     from conclave.base.deadline import GaveUp
 
     with patch.object(values, "SMALL", 0), patch.object(values, "exact_values", side_effect=GaveUp):

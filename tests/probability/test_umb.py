@@ -14,7 +14,7 @@ from .naive import Choice
 from .test_chances import prospect_of
 
 
-def test_branches_to_one_state_are_one() -> None:
+def test_branches_with_the_same_target_are_merged() -> None:
     table = [[Choice(-1, ((0, 0),))], [Choice(0, ((1, 2), (0, 0), (1, 1), (0, 0))), Choice(1, ((0, 1),))]]
     prospect, weights = prospect_of(table)
     data = umb_archive(prospect.steps, prospect.initial, prospect.goal, {"w": weights})

@@ -28,5 +28,5 @@ def test_rounded_numbers_have_the_denominator_of_the_true_ones(numbers: list[Fra
     assert common_denominator(rounded, 1e-11) == lcm(*(number.denominator for number in numbers))
 
 
-def test_nothing_is_guessed_of_what_is_not_clear() -> None:
+def test_no_denominator_is_guessed_from_uncertain_numbers() -> None:
     assert common_denominator(np.sqrt([2.0, 3.0, 5.0, 7.0]), 1e-10) is None

@@ -104,21 +104,21 @@ def test_the_end_of_all_runs_proves() -> None:
     assert "no run has more than" in found.reason
 
 
-def test_runs_without_end_are_proved_by_a_list_if_few() -> None:
+def test_infinite_runs_over_few_states_are_proved_by_enumeration() -> None:
     system = compile_model(Token())
     found = search(rounds_of(system), system.predicates[0], Scope.ALWAYS, 5)
     assert found.outcome is Outcome.HOLDS
     assert "reachable states are listed" in found.reason
 
 
-def test_a_hard_question_ends_in_a_list(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_hard_query_falls_back_to_enumeration(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(sat, "HARD", 1)
     system = compile_model(ChangRoberts(n=3), [PROPERTIES["one leader"]])
     found = search(rounds_of(system), system.predicates[0], Scope.ALWAYS, 100)
     assert (found.outcome, found.reason) == (Outcome.HOLDS, "all 150 reachable states are listed")
 
 
-def test_the_solver_goes_on_where_not_all_states_can_be_listed(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_the_solver_resumes_if_enumeration_is_incomplete(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(sat, "HARD", 1)
     monkeypatch.setattr(bmc, "MOST_LISTED", 30)
     system = compile_model(Forwarding(n=3), [PROPERTIES["one leader"]])

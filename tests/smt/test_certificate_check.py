@@ -53,7 +53,7 @@ def test_accepted(text: str) -> None:
     assert found.reason.startswith("8 obligations proved")
 
 
-def test_cvc5_has_a_word(text: str) -> None:
+def test_cvc5_checks_too(text: str) -> None:
     pytest.importorskip("cvc5")
     assert check(text).reason.endswith("by Z3 and cvc5")
 
@@ -104,7 +104,7 @@ def test_tampered(text: str, how: str) -> None:
 
 
 @pytest.mark.parametrize("text", ["", "(check-sat)", "; Conclave certificate, form 1: an inductive invariant\n"])
-def test_what_is_no_certificate(text: str) -> None:
+def test_malformed_certificates_are_refused(text: str) -> None:
     with pytest.raises(UsageError):
         check(text)
 

@@ -7,7 +7,7 @@ from itertools import product
 from conclave.smt.circuit import FALSE, TRUE, Circuit, part_of, rebuild
 
 
-def test_what_is_known_makes_no_gate() -> None:
+def test_constant_folding_and_hashing_add_no_gates() -> None:
     circuit = Circuit()
     a, b = circuit.input(), circuit.input()
     assert circuit.both(a, TRUE) == circuit.both(a, a) == a
@@ -18,7 +18,7 @@ def test_what_is_known_makes_no_gate() -> None:
     assert len(circuit.gates) == 1
 
 
-def test_a_part_elsewhere() -> None:
+def test_a_cone_is_instantiated_in_another_circuit() -> None:
     circuit, other = Circuit(), Circuit()
     a, b, c = (circuit.input() for _ in range(3))
     part = part_of(circuit, [circuit.choose(a, b, c), circuit.differ(a, c) ^ 1])

@@ -119,7 +119,7 @@ def test_initial_states_are_those_of_the_model(name: str) -> None:
 @pytest.mark.parametrize("name", SAMPLES)
 @given(data=st.data())
 @RELAXED
-def test_where_properties_are_asked_and_violated(name: str, data: st.DataObject) -> None:
+def test_scope_and_violation_conditions(name: str, data: st.DataObject) -> None:
     system, encoding = sample(name), encoding_of(name)
     cells = data.draw(states_of(system))
     steps = list(successors(system, cells))
@@ -154,7 +154,7 @@ X, Y, Z = z3.BitVecs("x y z", 3)
 
 
 @pytest.mark.parametrize("term", [z3.And(A, X == Y), z3.Or(B, z3.ULT(X, Y + 1)), X * Y, z3.BoolVal(True), A])
-def test_as_z3_does_it(term: object) -> None:
+def test_substitution_agrees_with_z3(term: object) -> None:
     old, new = [A, X, Y], [z3.Not(B), Y, X + Z]  # all at once: x and y change places
     swap = Substitution(old, new)
     for _ in range(2):

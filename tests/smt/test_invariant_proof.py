@@ -95,7 +95,7 @@ def reachable(model: Model) -> tuple[Goal, Batches, set[tuple[object, ...]]]:
 
 
 @pytest.mark.parametrize("name", MODELS)
-def test_it_holds_in_these_states_alone(name: str) -> None:
+def test_the_set_holds_in_exactly_its_states(name: str) -> None:
     goal, batches, states = reachable(MODELS[name])
     some = sorted(states)[::2]  # not only what is closed
     parts, _ = closed_set(goal.encoding, batches, batches.rows(some))

@@ -101,7 +101,7 @@ def step_of(system: TransitionSystem, instance: int, cells: CellState) -> list[C
     return [after for taken, _, after in successors(system, cells) if taken is system.instances[instance]]
 
 
-def test_a_fault_of_the_model_is_the_last_step() -> None:
+def test_a_model_error_is_the_last_step() -> None:
     prop = PROPERTIES["some leader"]
     system = compile_model(Talkative(n=3, identities=(1, 2, 3)), [prop])
     outcome, length = verdict(system, explore(system), right(system), Scope.ALWAYS)
@@ -112,7 +112,7 @@ def test_a_fault_of_the_model_is_the_last_step() -> None:
     assert step_of(system, mistake.instances[-1], mistake.cells[-1]) == [None]
 
 
-def test_a_level_that_does_not_fit_in_is_judged_but_not_followed() -> None:
+def test_a_level_is_checked_even_if_the_next_does_not_fit() -> None:
     system = compile_model(SOUND["ring"], [])
     reached = explore(system)
     room = sum(sizes(reached)[:4])
@@ -131,7 +131,7 @@ def test_no_more_is_listed_than_there_is_memory_for() -> None:
     assert (levels.is_full, levels.clean) == (True, 0)
 
 
-def test_states_with_the_same_hash_end_the_list(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_hash_collision_ends_the_enumeration(monkeypatch: pytest.MonkeyPatch) -> None:
     """Taken for one state, they would hide each other."""
 
     def crowded(packed: Packed, words: Words) -> Words:

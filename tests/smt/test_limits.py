@@ -63,7 +63,7 @@ def test_out_of_memory() -> None:
         limits.holds(solver)
 
 
-def test_many_questions_leave_the_count_of_memory_as_it_is() -> None:
+def test_many_queries_do_not_inflate_the_memory_count() -> None:
     def count_after(questions: int) -> int:
         for _ in range(questions):
             solver = Limits().solver()
@@ -100,7 +100,7 @@ def test_reasons(reason: str, kind: type[GaveUp], words: str) -> None:
     assert caught.type is kind
 
 
-def test_the_answer() -> None:
+def test_sat_and_unsat() -> None:
     limits, a = Limits(seconds=10), z3.Bool("a")
     solver = limits.solver()
     solver.add(a)
@@ -134,7 +134,7 @@ def pigeons(solver: Any, count: int) -> None:
 
 
 @pytest.mark.parametrize("kind", [Limits.solver, Limits.plain_solver])
-def test_a_question_is_stopped(kind: Any) -> None:
+def test_a_query_is_stopped(kind: Any) -> None:
     limits = Limits(100.0)
     solver = kind(limits)
     pigeons(solver, 14)
@@ -143,7 +143,7 @@ def test_a_question_is_stopped(kind: Any) -> None:
     assert limits.is_interrupted and limits.is_told
 
 
-def test_a_question_after_that_is_answered() -> None:
+def test_a_query_works_after_an_interruption() -> None:
     limits = Limits(100.0)
     solver = limits.solver()
     solver.add(z3.BitVec("x", 8) == 7)

@@ -26,7 +26,7 @@ def test_a_script_is_read_as_it_is_written() -> None:
         assert ProofScript.read(script.text(["; a header"])) == ProofScript(PREAMBLE, expected)
 
 
-def test_an_assertion_that_is_cut_off_from_its_question_is_refused() -> None:
+def test_an_assertion_without_check_sat_is_refused() -> None:
     for seed in range(cases(200)):
         rng = Random(seed)
         script = [command for _, command in commands(random_script(rng).text())]

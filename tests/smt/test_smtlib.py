@@ -42,7 +42,7 @@ def test_commands(given: tuple[str, list[tuple[str, str]]]) -> None:
 @pytest.mark.parametrize(
     "text", ["(a", ")", "(a))", "a", '(a "b)', "(a |b)", "()", "(|a| b)", "((a))", "(a) b", "(a) |b|", '(a) "b"']
 )
-def test_what_is_no_script(text: str) -> None:
+def test_malformed_scripts_are_refused(text: str) -> None:
     with pytest.raises(NotSmtLib):
         list(commands(text))
 

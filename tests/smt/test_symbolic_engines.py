@@ -53,7 +53,7 @@ def test_limits(name: str, effort: Effort, reason: str) -> None:
         (z3.Z3Exception("something else"), "Z3 gave up: something else", False),
     ],
 )
-def test_what_stops_an_engine(
+def test_an_interruption_gives_unknown(
     problem: BaseException, reason: str, interrupted: bool, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     def stop(*_: object) -> None:

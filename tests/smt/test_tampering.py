@@ -86,13 +86,13 @@ def accepted(text: str) -> bool:
     return verify(text, GOAL, Limits()).accepted
 
 
-def test_as_it_is() -> None:
+def test_an_unchanged_certificate_is_accepted() -> None:
     assert accepted(TEXT) and stands(TEXT)
 
 
 @given(place=st.integers(0, len(TOKENS) - 1), other=st.integers(0, len(TOKENS) - 1), how=st.sampled_from("drs2n"))
 @RELAXED
-def test_a_word_changed(place: int, other: int, how: str) -> None:
+def test_a_changed_token(place: int, other: int, how: str) -> None:
     """A word left out, replaced by another, exchanged with it, written twice, or negated."""
     first, second = sorted((TOKENS[place], TOKENS[other]), key=lambda token: token.start())
     one, two = first.group(), second.group()
@@ -133,7 +133,7 @@ def test_a_command_changed(number: int, how: str) -> None:
 
 
 @pytest.mark.parametrize("text", ["(define-fun", "|", ")"])
-def test_what_cannot_be_read(text: str) -> None:
+def test_unreadable_certificates_are_refused(text: str) -> None:
     assert not accepted(TEXT + text)
     with pytest.raises(NotSmtLib):
         list(commands(TEXT + text))

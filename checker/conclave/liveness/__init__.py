@@ -1,7 +1,7 @@
-"""Temporal properties of a state graph under fairness.
+"""Decides LTL and CTL properties on the explicit state graph, under fairness, and bounds the costs of runs.
 
-``formula`` is what properties are written with, ``engine.check`` decides them, ``bounds.bounds`` counts
-messages and steps. The rest is how: ``shapes`` (common formulas), ``automaton`` and ``product`` (all others),
-``emptiness`` (fair components), ``runs`` and ``loops`` (short lassos), ``branching`` (branching time),
-``vacuity`` (empty reasons), and ``replay``, which confirms every lasso independently.
+Start with ``decide.py``, which checks one formula on one graph, and ``run_graph.py``, which builds that graph from an
+exploration. ``graph/`` has the data structures and basic algorithms, ``ltl/`` and ``ctl.py`` the two logics,
+``horizon/`` the treatment of bounded models, ``symmetry/`` liveness under symmetry reduction, and ``costs/`` the bounds
+on messages and steps.
 """

@@ -1,4 +1,4 @@
-"""Whether a formula says the same of a run whatever the names of nodes that are alike."""
+"""Checks whether a temporal formula is invariant under the symmetries of a model."""
 
 from __future__ import annotations
 
@@ -14,54 +14,58 @@ Leaf = Atom | StepAtom
 
 
 class AlikeClaims:
-    """Formulas on runs of representatives; the leaves of those that are looked at must be known: see ``know``."""
+    """The action of the proved symmetries on formulas. Call ``register`` on a formula before querying it."""
 
     def __init__(self, runs: RunGraph, prover: Prover) -> None:
         self._runs, self._prover = runs, prover
         self._predicates: dict[Atom, Predicate] = {}
         self._images: list[dict[Leaf, Leaf]] = [{} for _ in prover.proved]
 
-    def know(self, claim: Formula) -> None:
-        """Find out which leaf each leaf of a formula becomes when nodes change their names."""
-        leaves = dict.fromkeys(part for part in claim.walk() if isinstance(part, Atom | StepAtom))
-        for to, images in zip(self._prover.proved, self._images, strict=True):
-            for leaf in leaves:
-                if leaf not in images:
-                    found = next((other for other in [leaf, *leaves] if self._becomes(leaf, other, to)), None)
-                    if found is not None:
-                        images[leaf] = found
+    def know(self, formula: Formula) -> None:
+        """Compute the image of each atom of ``formula`` under each symmetry."""
+        atoms = dict.fromkeys(part for part in formula.walk() if isinstance(part, Atom | StepAtom))
+        for permutation, images in zip(self._prover.proved, self._images, strict=True):
+            for atom in atoms:
+                if atom not in images:
+                    image = next(
+                        (candidate for candidate in [atom, *atoms] if self._becomes(atom, candidate, permutation)), None
+                    )
+                    if image is not None:
+                        images[atom] = image
 
-    def is_kept(self, claim: Formula) -> bool:
-        """Whether a formula is the same one after every renaming, but for the order of its parts."""
-        return all(_shape(claim, images) == _shape(claim, None) for images in self._images)
+    def is_kept(self, formula: Formula) -> bool:
+        """Return whether every symmetry maps ``formula`` to itself, up to the order of operands."""
+        return all(_shape(formula, images) == _shape(formula, None) for images in self._images)
 
-    def images_of(self, claims: Sequence[Formula]) -> list[list[int]] | None:
-        """For each symmetry proved, which formula each of some becomes; None if one becomes none of them."""
-        plain = [_shape(claim, None) for claim in claims]
-        found = []
+    def images_of(self, formulas: Sequence[Formula]) -> list[list[int]] | None:
+        """Return how each symmetry permutes ``formulas``, as indices, or None if an image is not among them."""
+        originals = [_shape(formula, None) for formula in formulas]
+        permutations = []
         for images in self._images:
-            renamed = [_shape(claim, images) for claim in claims]
-            if not all(one in plain for one in renamed):
+            renamed = [_shape(formula, images) for formula in formulas]
+            if not all(key in originals for key in renamed):
                 return None
-            found.append([plain.index(one) for one in renamed])
-        return found
+            permutations.append([originals.index(key) for key in renamed])
+        return permutations
 
-    def is_decided_by_representatives(self, claim: Formula) -> bool:
-        """Whether a formula of branching time holds in a state if it holds in its representative.
+    def is_decided_by_representatives(self, formula: Formula) -> bool:
+        """Return whether a CTL formula has the same value in a state and in its representative.
 
-        Whatever stands below an operator of time must be kept, since it is asked about further states.
+        Every operand of a temporal operator must be invariant as well, since it is evaluated in further states.
         """
-        below = (part for one in claim.walk() if isinstance(one, Branching) for part in one.parts)
-        return self.is_kept(claim) and all(map(self.is_kept, below))
+        operands = (
+            part for subformula in formula.walk() if isinstance(subformula, Branching) for part in subformula.parts
+        )
+        return self.is_kept(formula) and all(map(self.is_kept, operands))
 
-    def _becomes(self, leaf: Leaf, other: Leaf, to: Sequence[int]) -> bool:
-        if isinstance(leaf, StepAtom):
-            images = self._prover.proved[tuple(to)].images
-            some, others = self._instances(leaf), isinstance(other, StepAtom) and self._instances(other)
-            return some is not None and {images[k] for k in some} == others
-        if isinstance(other, StepAtom) or leaf.predicate is not other.predicate:
+    def _becomes(self, atom: Leaf, image: Leaf, permutation: Sequence[int]) -> bool:
+        if isinstance(atom, StepAtom):
+            images = self._prover.proved[tuple(permutation)].images
+            instances, image_instances = self._instances(atom), isinstance(image, StepAtom) and self._instances(image)
+            return instances is not None and {images[k] for k in instances} == image_instances
+        if isinstance(image, StepAtom) or atom.predicate is not image.predicate:
             return False
-        return self._prover.becomes(self._compiled(leaf), self._compiled(other), to)
+        return self._prover.becomes(self._compiled(atom), self._compiled(image), permutation)
 
     def _compiled(self, atom: Atom) -> Predicate:
         if atom not in self._predicates:
@@ -69,30 +73,38 @@ class AlikeClaims:
             self._predicates[atom] = compile_predicate(atom.name, atom.predicate, atom.arguments)
         return self._predicates[atom]
 
-    def _instances(self, leaf: StepAtom) -> set[int] | None:
-        """The instances whose steps are meant; None if labels or the name tell messages apart."""
+    def _instances(self, atom: StepAtom) -> set[int] | None:
+        """Return the rule instances that a step atom matches, or None if the labels or the atom distinguish
+        messages.
+        """
         if self._runs.labels.dense:
             return None
-        system, named = self._runs.exploration.system, self._runs.named(leaf.name)
-        meant = {block.first: set(named[block.first : block.first + block.count]) for block in system.blocks}
-        if any(len(answers) > 1 for answers in meant.values()):
+        system, is_named = self._runs.exploration.system, self._runs.named(atom.name)
+        matches = {block.first: set(is_named[block.first : block.first + block.count]) for block in system.blocks}
+        if any(len(values) > 1 for values in matches.values()):
             return None
-        return {k for k, instance in enumerate(system.instances) if meant[instance.label] == {True}}
+        return {k for k, instance in enumerate(system.instances) if matches[instance.label] == {True}}
 
 
-def _shape(claim: Formula, images: Mapping[Leaf, Leaf] | None) -> Any:
-    """A formula but for the order of its parts, perhaps with other leaves; one without an image is like none."""
-    if isinstance(claim, Atom | StepAtom):
-        return claim if images is None else images.get(claim, object())
-    if isinstance(claim, And | Or):
-        return type(claim), frozenset(_shape(part, images) for part in _flat(claim, type(claim)))
-    about = (claim.path, claim.operator) if isinstance(claim, Branching) else str(claim) if not claim.parts else None
-    return type(claim), about, tuple(_shape(part, images) for part in claim.parts)
+def _shape(formula: Formula, images: Mapping[Leaf, Leaf] | None) -> Any:
+    """Return a key that ignores operand order, with atoms mapped by ``images``. An unmapped atom equals nothing."""
+    if isinstance(formula, Atom | StepAtom):
+        return formula if images is None else images.get(formula, object())
+    if isinstance(formula, And | Or):
+        return type(formula), frozenset(_shape(part, images) for part in _flat(formula, type(formula)))
+    operator = (
+        (formula.path, formula.operator)
+        if isinstance(formula, Branching)
+        else str(formula)
+        if not formula.parts
+        else None
+    )
+    return type(formula), operator, tuple(_shape(part, images) for part in formula.parts)
 
 
-def _flat(claim: Formula, kind: type[Formula]) -> Iterator[Formula]:
-    if isinstance(claim, kind):
-        for part in claim.parts:
-            yield from _flat(part, kind)
+def _flat(formula: Formula, operator: type[Formula]) -> Iterator[Formula]:
+    if isinstance(formula, operator):
+        for part in formula.parts:
+            yield from _flat(part, operator)
     else:
-        yield claim
+        yield formula

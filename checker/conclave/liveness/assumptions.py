@@ -1,8 +1,8 @@
-"""Parts of a formula that only say what happens infinitely often, such as fairness in a premise, need no automaton.
+"""Checks subformulas of the form ``GF p -> GF q``, such as fairness premises, as Streett pairs.
 
-Each is a Streett pair: if a request is made infinitely often, so is a response. A component in which a request occurs
-but no response is of use only without the transitions that make it: these are removed, and the rest is split again
-(as for strong fairness; see ``emptiness.py``). The effort grows with the number of pairs, not with a power of it.
+A pair requires that if its request holds infinitely often, so does its response. In an SCC that has a request but no
+response, the requesting edges are removed and the rest is decomposed again, as for strong fairness in ``emptiness.py``.
+The cost is polynomial in the number of pairs, whereas a Büchi automaton would be exponential.
 """
 
 from __future__ import annotations
@@ -41,21 +41,21 @@ from conclave.liveness.shortest_paths import search
 from conclave.liveness.valuation import Valuation
 
 _PER_EDGE = 48
-"""Bytes that each edge of a product takes while pairs are looked at."""
+"""Memory that the Streett check needs for each edge of the product."""
 
 
 @dataclass(frozen=True)
 class Pair:
-    """If ``request`` holds at infinitely many moments of a run, so does ``response``."""
+    """If ``request`` holds infinitely often in a run, so does ``response``."""
 
     request: Formula
     response: Formula
 
 
-def violation_of(claim: Formula) -> tuple[list[Pair], Formula]:
-    """What is true of exactly the runs that violate a formula: some pairs, and a formula besides."""
+def violation_of(formula: Formula) -> tuple[list[Pair], Formula]:
+    """Split the negation of ``formula`` into a conjunction of Streett pairs and a remaining formula."""
     pairs, rest = [], []
-    for part in _parts(~claim, And):
+    for part in _parts(~formula, And):
         pair = _pair(part)
         if pair is None:
             rest.append(part)
@@ -64,39 +64,38 @@ def violation_of(claim: Formula) -> tuple[list[Pair], Formula]:
     return pairs, reduce(And, rest) if rest else TRUE
 
 
-def _parts(claim: Formula, joined_by: type[Formula]) -> Iterator[Formula]:
-    """The operands of a conjunction or disjunction, with negations moved inward as far as that takes."""
-    match claim:
-        case And(left, right) | Or(left, right) if isinstance(claim, joined_by):
-            inner = [left, right]
-        case Not(And(left, right) | Or(left, right) as of) if not isinstance(of, joined_by):
-            inner = [~left, ~right]
-        case Implies(left, right) if joined_by is Or:
-            inner = [~left, right]
-        case Not(Implies(left, right)) if joined_by is And:
-            inner = [left, ~right]
-        case Always(And(left, right)) if joined_by is And:
-            inner = [Always(left), Always(right)]
-        case Not(Not(of)):
-            inner = [of]
+def _parts(formula: Formula, operator: type[Formula]) -> Iterator[Formula]:
+    """Yield the operands of a conjunction or disjunction, pushing negations inward as needed."""
+    match formula:
+        case And(left, right) | Or(left, right) if isinstance(formula, operator):
+            operands = [left, right]
+        case Not(And(left, right) | Or(left, right) as operand) if not isinstance(operand, operator):
+            operands = [~left, ~right]
+        case Implies(left, right) if operator is Or:
+            operands = [~left, right]
+        case Not(Implies(left, right)) if operator is And:
+            operands = [left, ~right]
+        case Always(And(left, right)) if operator is And:
+            operands = [Always(left), Always(right)]
+        case Not(Not(operand)):
+            operands = [operand]
         case _:
-            yield claim
+            yield formula
             return
-    for one in inner:
-        yield from _parts(one, joined_by)
+    for part in operands:
+        yield from _parts(part, operator)
 
 
-def _pair(claim: Formula) -> Pair | None:
-    """The formula as a pair, if it is one."""
-    match claim:
-        case LeadsTo(premise, then) | Always(Implies(premise, Eventually(then))) if _is_of_a_moment(then):
+def _pair(formula: Formula) -> Pair | None:
+    match formula:
+        case LeadsTo(premise, goal) | Always(Implies(premise, Eventually(goal))) if _is_of_a_moment(goal):
             match premise:  # strong and weak fairness, as TLA+ defines them
                 case Always(Eventually(p)) if _is_of_a_moment(p):
-                    return Pair(p, then)
+                    return Pair(p, goal)
                 case Always(p) if _is_of_a_moment(p):
-                    return Pair(TRUE, Or(~p, then))
+                    return Pair(TRUE, Or(~p, goal))
     requests, responses = list[Formula](), list[Formula]()
-    for part in _parts(claim, Or):
+    for part in _parts(formula, Or):
         match part:
             case Always(Eventually(p)):
                 responses.append(p)
@@ -113,30 +112,30 @@ def _pair(claim: Formula) -> Pair | None:
     return Pair(requests[0] if requests else TRUE, reduce(Or, responses) if responses else FALSE)
 
 
-def _is_of_a_moment(claim: Formula) -> bool:
-    return not any(isinstance(part, LinearUnary | LinearBinary | Branching) for part in claim.walk())
+def _is_of_a_moment(formula: Formula) -> bool:
+    return not any(isinstance(part, LinearUnary | LinearBinary | Branching) for part in formula.walk())
 
 
-def with_few_atoms(claim: Formula, valuation: Valuation, states: int) -> tuple[Formula, Valuation]:
-    """The formula with one atom for each part that speaks of a single state, and the values of these."""
+def with_few_atoms(formula: Formula, valuation: Valuation, states: int) -> tuple[Formula, Valuation]:
+    """Replace each maximal propositional subformula by a fresh atom. Return the result and its valuation."""
     atoms: dict[Formula, Atom] = {}
 
-    def coarse(part: Formula) -> Formula:
+    def abstract(part: Formula) -> Formula:
         if not isinstance(part, Not | Constant) and is_propositional(part):
             return atoms.setdefault(part, Atom(f"p{len(atoms)}"))
-        return part.rebuild(*map(coarse, part.parts))
+        return part.rebuild(*map(abstract, part.parts))
 
-    found = coarse(claim)
+    abstracted = abstract(formula)
     values = {atom.name: valuation.states(part, states) for part, atom in atoms.items()}
-    return found, Valuation(values, valuation.steps)
+    return abstracted, Valuation(values, valuation.steps)
 
 
 def lasso_with(
-    pairs: Sequence[Pair], product: Arena, roots: Int64Array, valuation: Valuation, room: int | None
+    pairs: Sequence[Pair], product: Arena, roots: Int64Array, valuation: Valuation, free_memory: int | None
 ) -> Lasso | None:
-    """A fair run that a product accepts, and of which all pairs are true; ``MemoryError`` if there is no room."""
+    """Return a fair accepting lasso that satisfies all ``pairs``. Raise ``MemoryError`` if memory is short."""
     fair = fair_components(product, np.zeros(product.nodes, np.int32), roots)
-    if fair.count and room is not None and _PER_EDGE * product.targets.size > room:
+    if fair.count and free_memory is not None and _PER_EDGE * product.targets.size > free_memory:
         raise MemoryError(f"there is no room to look at {product.targets.size} transitions under assumptions")
     arena = product
     while fair.count:
@@ -153,36 +152,36 @@ def lasso_with(
 
 
 class _Inside:
-    """The edges that stay inside of fair components."""
+    """The edges whose two ends lie in the same fair SCC."""
 
     def __init__(self, arena: Arena, fair: FairComponents, valuation: Valuation) -> None:
         self._arena, self.fair = arena, fair
         self.component = np.full(arena.nodes, -1, np.int32)
         self.component[fair.nodes] = np.repeat(np.arange(fair.count), np.diff(fair.bounds))
         sources = np.repeat(np.arange(arena.nodes, dtype=np.int32), np.diff(arena.offsets))
-        own = self.component[sources]
-        self.edges = np.flatnonzero((own >= 0) & (own == self.component[arena.targets]))
-        self._sources, self._own = sources[self.edges], own[self.edges]
+        source_scc = self.component[sources]
+        self.edges = np.flatnonzero((source_scc >= 0) & (source_scc == self.component[arena.targets]))
+        self._sources, self._own = sources[self.edges], source_scc[self.edges]
         self._states = arena.state_of[self._sources]
         labels = arena.labels[self.edges]
-        self._labels = np.where(labels == NO_STEP, -1, labels.astype(np.int64))  # the last one: no step has a name
+        self._labels = np.where(labels == NO_STEP, -1, labels.astype(np.int64))  # -1 is stuttering: no atom holds
         self._valuation = Valuation(
             valuation.atoms,
             {name: np.append(values, False).astype(np.bool_) for name, values in valuation.steps.items()},
         )
 
-    def holds(self, claim: Formula) -> BoolArray:
-        """For each edge, whether a formula holds at the moment that it is."""
-        return at_moments(claim, self._valuation, self._states, self._labels)
+    def holds(self, formula: Formula) -> BoolArray:
+        """Evaluate a non-temporal formula on each edge and its source state."""
+        return at_moments(formula, self._valuation, self._states, self._labels)
 
     def anywhere(self, values: BoolArray) -> BoolArray:
-        """For each edge, whether some edge of its component has the value."""
-        found = np.zeros(self.fair.count, np.bool_)
-        found[self._own[values]] = True
-        return found[self._own]
+        """Return, for each edge, whether ``values`` is true for some edge of its SCC."""
+        by_scc = np.zeros(self.fair.count, np.bool_)
+        by_scc[self._own[values]] = True
+        return by_scc[self._own]
 
     def arena(self, is_kept: BoolArray) -> Arena:
-        """The arena with some of these edges, and no others."""
+        """Return the arena with only the edges that ``is_kept`` selects."""
         arena, kept = self._arena, self.edges[is_kept]
         offsets = np.concatenate([[0], np.cumsum(np.bincount(self._sources[is_kept], minlength=arena.nodes))])
         edges = {name: getattr(arena, name)[kept] for name in ("targets", "labels", "edge_acceptance")}
@@ -190,17 +189,17 @@ class _Inside:
 
 
 def _lasso(pairs: Sequence[Pair], inside: _Inside, arena: Arena, stages: Stages, product: Arena) -> Lasso:
-    """A lasso into components in which every request has a response: each response is an acceptance set."""
-    met = (inside.holds(pair.response) | ~inside.anywhere(inside.holds(pair.request)) for pair in pairs)
-    sets = [one for one in met if not one.all()]
-    first = arena.required.bit_length()
-    at_once = max(MOST_SETS - first, 1)
+    """Build a lasso into SCCs that answer every request, treating each response as an acceptance set."""
+    satisfied = (inside.holds(pair.response) | ~inside.anywhere(inside.holds(pair.request)) for pair in pairs)
+    sets = [edges for edges in satisfied if not edges.all()]
+    first_bit = arena.required.bit_length()
+    batch_size = max(MOST_SETS - first_bit, 1)
     arenas = []
-    for start in range(0, max(len(sets), 1), at_once):
-        accepts, some = arena.edge_acceptance.copy(), sets[start : start + at_once]
-        for k, one in enumerate(some, start=first):
-            accepts |= one.astype(np.int32) << k
-        arenas.append(replace(arena, edge_acceptance=accepts, required=(1 << first + len(some)) - 1))
+    for start in range(0, max(len(sets), 1), batch_size):
+        accepts, batch = arena.edge_acceptance.copy(), sets[start : start + batch_size]
+        for k, edges in enumerate(batch, start=first_bit):
+            accepts |= edges.astype(np.int32) << k
+        arenas.append(replace(arena, edge_acceptance=accepts, required=(1 << first_bit + len(batch)) - 1))
     if len(arenas) == 1:
         return shortest_lasso(arenas[0], inside.fair, stages, product)
     return chained_lasso(arenas, inside.fair, stages, product)

@@ -1,11 +1,12 @@
-"""From a formula of linear time to an automaton on infinite runs.
+"""Translates an LTL formula to a transition-based generalized Büchi automaton.
 
-A state of the automaton is what is still owed: a set of formulas that must hold from now on. A transition
-reads one moment (a state of the graph and the step taken out of it), settles what can be settled and hands
-the rest on. Each ``until`` has an acceptance set: the transitions that do not put it off. A run is accepted
-if it meets every acceptance set again and again (J.-M. Couvreur, *On-the-fly verification of linear temporal
-logic*, FM 1999; the expansion of formulas: R. Gerth, D. Peled, M. Vardi, P. Wolper, *Simple on-the-fly
-automatic verification of linear temporal logic*, PSTV 1995).
+An automaton state is the set of formulas that must hold from the current position on. A transition reads one position
+(a state and the step taken from it) and passes the remaining formulas to the next. Each ``until`` has an acceptance
+set, made of the transitions that do not postpone it. An accepting run visits every set infinitely often.
+
+The construction follows J.-M. Couvreur, *On-the-fly verification of linear temporal logic*, FM 1999. The tableau rules
+are from R. Gerth, D. Peled, M. Vardi, P. Wolper, *Simple on-the-fly automatic verification of linear temporal logic*,
+PSTV 1995.
 """
 
 from __future__ import annotations
@@ -36,16 +37,16 @@ from conclave.liveness.components import strong_components
 
 MOST_STATES = 5_000
 MOST_MOVES = 1_500
-"""An automaton with more states than this, or more ways to settle what is owed in one state, is refused."""
+"""Limit on the tableau expansions of one automaton state."""
 
 Owed = frozenset[Normal]
 
 
 @dataclass(frozen=True)
 class Transition:
-    """Reads a moment in which all of ``want`` and none of ``reject`` hold (bit sets of atoms).
+    """A transition, enabled if all atoms in ``positive`` hold and none in ``negative`` does.
 
-    accepts: bit set of the acceptance sets that it belongs to.
+    Both are bit sets of atoms. ``accepts`` is the bit set of the acceptance sets that contain the transition.
     """
 
     want: int
@@ -56,10 +57,10 @@ class Transition:
 
 @dataclass(frozen=True)
 class Automaton:
-    """An automaton with acceptance on transitions; state 0 is where runs start.
+    """A transition-based generalized Büchi automaton. State 0 is initial; without states, the language is empty.
 
-    atoms: what bit k of a moment stands for. sets: the number of acceptance sets.
-    An automaton without states accepts nothing.
+    atoms: the atom for each bit of a guard.
+    sets: the number of acceptance sets.
     """
 
     atoms: tuple[Atom | StepAtom, ...]
@@ -68,119 +69,115 @@ class Automaton:
 
     @property
     def states(self) -> int:
-        """The number of states."""
         return len(self.transitions)
 
 
 @dataclass(frozen=True)
 class Move:
-    """One way to settle what is owed in a moment: what must hold, what is owed then, what is put off."""
+    """A tableau branch: the literals that hold now, the formulas that hold next, and the postponed untils."""
 
     literals: frozenset[Literal]
     owed: Owed
     delayed: frozenset[Till]
 
 
-def automaton_of(claim: Formula, positive: bool = True) -> Automaton:
-    """An automaton that accepts the runs that satisfy a formula of linear time (or those that do not).
-
-    Raises ``UsageError`` where it would become too large.
-    """
-    start = _owed(normal(claim, positive))
+def automaton_of(formula: Formula, positive: bool = True) -> Automaton:
+    """Build the automaton of an LTL formula, or of its negation. Raise ``UsageError`` if it is too large."""
+    start = _owed(normal(formula, positive))
     numbers: dict[Owed, int] = {start: 0}
-    moves: list[list[Move]] = []
-    waiting = [start]
-    while waiting:
-        owed = waiting.pop(0)
-        ways = list(islice(_settle(sorted(owed, key=repr)), MOST_MOVES + 1))
-        if len(ways) > MOST_MOVES or len(numbers) > MOST_STATES:
-            raise UsageError(f"{claim} needs too large an automaton: split it into parts")
-        moves.append(_strongest(ways))
-        for move in moves[-1]:
-            if move.owed not in numbers:
-                numbers[move.owed] = len(numbers)
-                waiting.append(move.owed)
-    delays = sorted({till for row in moves for move in row for till in move.delayed}, key=repr)
-    atoms = sorted({literal.of for row in moves for move in row for literal in move.literals}, key=repr)
-    if len(atoms) > 60 or len(delays) > 30:
-        raise UsageError(f"{claim} has {len(atoms)} atoms and {len(delays)} obligations: split it into parts")
-    bit = {of: 1 << k for k, of in enumerate(atoms)}
+    table: list[list[Move]] = []
+    queue = [start]
+    while queue:
+        pending = queue.pop(0)
+        expansions = list(islice(_settle(sorted(pending, key=repr)), MOST_MOVES + 1))
+        if len(expansions) > MOST_MOVES or len(numbers) > MOST_STATES:
+            raise UsageError(f"{formula} needs too large an automaton: split it into parts")
+        table.append(_strongest(expansions))
+        for branch in table[-1]:
+            if branch.owed not in numbers:
+                numbers[branch.owed] = len(numbers)
+                queue.append(branch.owed)
+    untils = sorted({until for row in table for branch in row for until in branch.delayed}, key=repr)
+    atoms = sorted({literal.of for row in table for branch in row for literal in branch.literals}, key=repr)
+    if len(atoms) > 60 or len(untils) > 30:
+        raise UsageError(f"{formula} has {len(atoms)} atoms and {len(untils)} obligations: split it into parts")
+    bit = {atom: 1 << k for k, atom in enumerate(atoms)}
     rows = [
         {
             Transition(
-                sum(bit[literal.of] for literal in move.literals if literal.positive),
-                sum(bit[literal.of] for literal in move.literals if not literal.positive),
-                numbers[move.owed],
-                sum(1 << k for k, till in enumerate(delays) if till not in move.delayed),
+                sum(bit[literal.of] for literal in branch.literals if literal.positive),
+                sum(bit[literal.of] for literal in branch.literals if not literal.positive),
+                numbers[branch.owed],
+                sum(1 << k for k, until in enumerate(untils) if until not in branch.delayed),
             )
-            for move in row
+            for branch in row
         }
-        for row in moves
+        for row in table
     ]
-    return Automaton(tuple(atoms), _reduced(rows, len(delays)), len(delays))
+    return Automaton(tuple(atoms), _reduced(rows, len(untils)), len(untils))
 
 
-def _owed(claim: Normal) -> Owed:
-    if isinstance(claim, All):
-        return frozenset(claim.parts)
-    return frozenset() if claim == YES else frozenset({claim})
+def _owed(formula: Normal) -> Owed:
+    if isinstance(formula, All):
+        return frozenset(formula.parts)
+    return frozenset() if formula == YES else frozenset({formula})
 
 
 def _settle(
     todo: Sequence[Normal],
     literals: frozenset[Literal] = frozenset(),
-    owed: Owed = frozenset(),
+    pending: Owed = frozenset(),
     delayed: frozenset[Till] = frozenset(),
     done: frozenset[Normal] = frozenset(),
 ) -> Iterator[Move]:
-    """All ways to settle the formulas in ``todo`` in one moment."""
+    """Yield every tableau expansion of the formulas in ``todo``."""
     if not todo:
-        yield Move(literals, owed, delayed)
+        yield Move(literals, pending, delayed)
         return
-    claim, rest = todo[0], todo[1:]
-    if claim in done:
-        yield from _settle(rest, literals, owed, delayed, done)
+    formula, rest = todo[0], todo[1:]
+    if formula in done:
+        yield from _settle(rest, literals, pending, delayed, done)
         return
-    done |= {claim}
-    match claim:
+    done |= {formula}
+    match formula:
         case Truth(value):
             if value:
-                yield from _settle(rest, literals, owed, delayed, done)
-        case Literal(of, positive):
-            if Literal(of, not positive) not in literals:
-                yield from _settle(rest, literals | {claim}, owed, delayed, done)
+                yield from _settle(rest, literals, pending, delayed, done)
+        case Literal(operand, positive):
+            if Literal(operand, not positive) not in literals:
+                yield from _settle(rest, literals | {formula}, pending, delayed, done)
         case All(parts):
-            yield from _settle((*sorted(parts, key=repr), *rest), literals, owed, delayed, done)
+            yield from _settle((*sorted(parts, key=repr), *rest), literals, pending, delayed, done)
         case Some(parts):
             for part in sorted(parts, key=repr):
-                yield from _settle((part, *rest), literals, owed, delayed, done)
-        case After(of):
-            yield from _settle(rest, literals, owed | _owed(of), delayed, done)
+                yield from _settle((part, *rest), literals, pending, delayed, done)
+        case After(operand):
+            yield from _settle(rest, literals, pending | _owed(operand), delayed, done)
         case Till(left, right):
-            yield from _settle((right, *rest), literals, owed, delayed, done)
-            yield from _settle((left, *rest), literals, owed | {claim}, delayed | {claim}, done)
+            yield from _settle((right, *rest), literals, pending, delayed, done)
+            yield from _settle((left, *rest), literals, pending | {formula}, delayed | {formula}, done)
         case Freed(left, right):
-            yield from _settle((left, right, *rest), literals, owed, delayed, done)
-            yield from _settle((right, *rest), literals, owed | {claim}, delayed, done)
+            yield from _settle((left, right, *rest), literals, pending, delayed, done)
+            yield from _settle((right, *rest), literals, pending | {formula}, delayed, done)
 
 
-def _strongest(moves: list[Move]) -> list[Move]:
-    """The moves without those that another one covers: it asks for less, owes less and puts off less."""
+def _strongest(expansions: list[Move]) -> list[Move]:
+    """Drop each expansion for which another one requires no more, now and later, and postpones no more."""
     kept: list[Move] = []
-    for move in sorted(moves, key=lambda m: (len(m.literals), len(m.owed), len(m.delayed))):
+    for branch in sorted(expansions, key=lambda m: (len(m.literals), len(m.owed), len(m.delayed))):
         if not any(
-            other.literals <= move.literals and other.owed <= move.owed and other.delayed <= move.delayed
-            for other in kept
+            weaker.literals <= branch.literals and weaker.owed <= branch.owed and weaker.delayed <= branch.delayed
+            for weaker in kept
         ):
-            kept.append(move)
+            kept.append(branch)
     return kept
 
 
 def _reduced(rows: list[set[Transition]], sets: int) -> tuple[tuple[Transition, ...], ...]:
-    """The automaton without states from which nothing is accepted, equal states merged."""
+    """Remove the states whose language is empty, and merge bisimilar states."""
     useful = _useful(rows, sets)
     live = [{t for t in row if t.target in useful} if state in useful else set() for state, row in enumerate(rows)]
-    # coarsest partition: states stay together while their transitions agree up to the blocks found so far
+    # Partition refinement: states share a block while their transitions agree up to blocks.
     block = [0] * len(rows)
     while True:
         signatures = [
@@ -198,30 +195,30 @@ def _reduced(rows: list[set[Transition]], sets: int) -> tuple[tuple[Transition, 
             merged[block[state]] = {Transition(t.want, t.reject, block[t.target], t.accepts) for t in row}
     if 0 not in useful:
         return ()
-    # number what can still be reached, from the start on
-    names = {block[0]: 0}
+    # Renumber the reachable blocks breadth first.
+    new_number = {block[0]: 0}
     order = [block[0]]
     for old in order:
         for transition in sorted(merged[old], key=repr):
-            if transition.target not in names:
-                names[transition.target] = len(names)
+            if transition.target not in new_number:
+                new_number[transition.target] = len(new_number)
                 order.append(transition.target)
     return tuple(
-        tuple(Transition(t.want, t.reject, names[t.target], t.accepts) for t in sorted(merged[old], key=repr))
+        tuple(Transition(t.want, t.reject, new_number[t.target], t.accepts) for t in sorted(merged[old], key=repr))
         for old in order
     )
 
 
 def _useful(rows: list[set[Transition]], sets: int) -> set[int]:
-    """The states from which some component that meets all acceptance sets can be reached."""
+    """Return the states that can reach an accepting SCC."""
     offsets = np.cumsum([0, *map(len, rows)], dtype=np.int64)
     targets = np.array([t.target for row in rows for t in row], np.uint32)
     _, order, bounds = strong_components(offsets, targets, np.zeros(len(rows), np.int32), np.arange(len(rows)))
     useful: set[int] = set()
     for begin, end in pairwise(bounds.tolist()):  # successors come first
         component = set(order[begin:end].tolist())
-        leaving = [t for state in component for t in rows[state]]
-        inside = [t.accepts for t in leaving if t.target in component]
-        if (inside and reduce(or_, inside) == (1 << sets) - 1) or any(t.target in useful for t in leaving):
+        outgoing = [t for state in component for t in rows[state]]
+        inside = [t.accepts for t in outgoing if t.target in component]
+        if (inside and reduce(or_, inside) == (1 << sets) - 1) or any(t.target in useful for t in outgoing):
             useful |= component
     return useful

@@ -1,10 +1,8 @@
-"""The most and the fewest messages, or steps, of any run until a goal is first reached: exact, over all runs.
+"""Computes the exact minimum and maximum cost of reaching a goal, such as the number of messages or steps.
 
-Every transition has a weight (1 for steps). Weights add up along a run until it first enters a goal state;
-what comes after does not count. Where the states before the goal have no cycle of positive weight, the bounds
-are found by dynamic programming over the strongly connected components, successors first; otherwise there is
-no most, with such a cycle as witness, and the fewest is a shortest path (E. W. Dijkstra, Numer. Math. 1,
-1959).
+The cost of a run is the sum of its transition weights up to the first goal state. If no cycle before the goal has
+positive weight, dynamic programming over the SCCs in reverse topological order gives both bounds. Otherwise such a
+cycle shows that the maximum is unbounded, and the minimum is a shortest path (E. W. Dijkstra, Numer. Math. 1, 1959).
 """
 
 from __future__ import annotations
@@ -28,18 +26,16 @@ from conclave.liveness.shortest_paths import PathTree, search
 from conclave.liveness.valuation import Valuation
 
 HEAVIEST = (1 << 32) - 1
-"""The largest weight of a transition."""
 
 
 @dataclass(frozen=True)
 class Extreme:
-    """A bound on the total weight of some runs.
+    """The minimum or maximum cost over a set of runs.
 
-    value: the bound, exact; None where there is no such run, or no bound.
-    path: a run that attains it. lasso: where there is no bound, a run that goes round a cycle of positive
-    weight.
-    fair: whether that lasso is a fair run. If not, every fair run leaves each such cycle in the end, but some
-    go round as often as one likes: each total is finite, and no number bounds them all.
+    value: the exact cost; None if there is no such run or the cost is unbounded.
+    path: a run that attains ``value``.
+    lasso: if the cost is unbounded, a run whose loop has positive weight.
+    fair: whether that lasso is fair. If not, fair runs have finite but arbitrarily large costs.
     """
 
     value: int | None = None
@@ -49,7 +45,6 @@ class Extreme:
 
     @property
     def unbounded(self) -> bool:
-        """Whether totals grow beyond every number."""
         return self.lasso is not None
 
     def __str__(self) -> str:
@@ -60,11 +55,10 @@ class Extreme:
 
 @dataclass(frozen=True)
 class Bounds:
-    """Bounds on the total weight before a goal.
+    """Bounds on the cost of runs, up to the first goal state.
 
-    most_to_goal, fewest_to_goal: over the runs that reach the goal.
-    most_to_end, fewest_to_end: over the runs that end in a terminal state without having reached it.
-    most: over all runs, whether they reach the goal, end before it, or go on for ever without it.
+    ``*_to_goal`` covers the runs that reach the goal, and ``*_to_end`` those that terminate without reaching it.
+    ``most`` covers all runs, infinite ones included.
     """
 
     most_to_goal: Extreme
@@ -81,34 +75,33 @@ def bounds(
     edge_weights: ArrayLike | None = None,
     fairness: Fairness | None = None,
 ) -> Bounds:
-    """The most and the fewest total weight until a goal state is first entered.
+    """Compute the minimum and maximum cost of reaching a goal state.
 
-    goal: a bool per state. edge_weights: a non-negative integer per transition; 1 for every step if None.
-    fairness: with it, ``most.fair`` tells whether a *fair* run without end never reaches the goal and adds weight for
-    ever; without it every run counts as fair. Raises ``UsageError`` for arrays that do not fit the graph and for
-    negative weights.
+    goal: a bool for each state.
+    edge_weights: a non-negative integer for each transition; 1 by default.
+    fairness: if given, ``most.fair`` says whether a fair run avoids the goal at infinite cost. By default, every run is
+        fair.
+
+    Raise ``UsageError`` if a weight is negative or an array does not match the graph.
     """
-    states = Graph.of(graph)
-    weights = _weights(states, edge_weights)
+    csr = Graph.of(graph)
+    weights = _weights(csr, edge_weights)
     goals = np.ascontiguousarray(goal, np.bool_)
-    if goals.size != states.states:
-        raise UsageError(f"the goal has {goals.size} values for {states.states} states")
+    if goals.size != csr.states:
+        raise UsageError(f"the goal has {goals.size} values for {csr.states} states")
     if fairness is not None:
-        fairness.fits(states)
-    return _Search(states, goals, weights, fairness).bounds()
+        fairness.fits(csr)
+    return _Search(csr, goals, weights, fairness).bounds()
 
 
 def lightest(graph: GraphArrays, goal: ArrayLike, edge_weights: ArrayLike) -> Extreme:
-    """The fewest total weight until a goal state is first entered, by a run with as few steps as any such run.
-
-    Raises ``UsageError`` as ``bounds`` does.
-    """
-    states = Graph.of(graph)
-    weights = _weights(states, edge_weights)
-    # each step weighs a little, too little for all steps of a run without detours to make up for one unit
-    unit = states.states + 1
-    found, _ = _shortest(states, np.ascontiguousarray(goal, np.bool_), weights, unit, 1)
-    return found if found.value is None else Extreme(found.value // unit, found.path)
+    """Find a cheapest run to a goal state, breaking ties by length. Raise ``UsageError`` for invalid weights."""
+    csr = Graph.of(graph)
+    weights = _weights(csr, edge_weights)
+    # Each step adds 1, and weights are scaled so that the length of a simple path only breaks ties.
+    unit = csr.states + 1
+    cheapest, _ = _shortest(csr, np.ascontiguousarray(goal, np.bool_), weights, unit, 1)
+    return cheapest if cheapest.value is None else Extreme(cheapest.value // unit, cheapest.path)
 
 
 def _weights(graph: Graph, edges: ArrayLike | None) -> UInt32Array:
@@ -133,25 +126,25 @@ def _weights(graph: Graph, edges: ArrayLike | None) -> UInt32Array:
 def _shortest(
     graph: Graph, goal: BoolArray, weights: UInt32Array, unit: int = 1, step: int = 0
 ) -> tuple[Extreme, Extreme]:
-    """The fewest to the goal and to an end, whether or not cycles have weight; as ``cheapest`` counts it."""
-    distance, before, *nearest = cheapest(graph.offsets, graph.targets, weights, goal, graph.initial, unit, step)
-    found = []
+    """Return the minimum costs to a goal and to a terminal state, by Dijkstra's algorithm."""
+    distance, parent_edge, *nearest = cheapest(graph.offsets, graph.targets, weights, goal, graph.initial, unit, step)
+    minima = []
     for last in nearest:
         if last < 0:
-            found.append(Extreme())
+            minima.append(Extreme())
             continue
         steps: list[tuple[int, int]] = []
         state = last
-        while before[state] >= 0:
-            edge = int(before[state])
+        while parent_edge[state] >= 0:
+            edge = int(parent_edge[state])
             steps.append((int(graph.labels[edge]), state))
             state = int(np.searchsorted(graph.offsets, edge, side="right")) - 1
-        found.append(Extreme(int(distance[last]), Path(state, tuple(reversed(steps)))))
-    return found[0], found[1]
+        minima.append(Extreme(int(distance[last]), Path(state, tuple(reversed(steps)))))
+    return minima[0], minima[1]
 
 
 class _Search:
-    """One computation of bounds: the graph before the goal, its components and what is known of them."""
+    """The SCCs of the graph before the goal, with the extreme costs of each."""
 
     def __init__(self, graph: Graph, goal: BoolArray, weights: UInt32Array, fairness: Fairness | None) -> None:
         self.graph = graph
@@ -174,13 +167,12 @@ class _Search:
         )
 
     def bounds(self) -> Bounds:
-        """All bounds."""
         most_to_goal, most_to_end, most, least_to_goal, least_to_end, heavy = self.runs
         if heavy.any():
             fewest_to_goal, fewest_to_end = _shortest(self.graph, self.goal, self.weights)
         else:
-            fewest_to_goal = self.extreme(least_to_goal, most=False, ends=False)
-            fewest_to_end = self.extreme(least_to_end, most=False, ends=True)
+            fewest_to_goal = self.extreme(least_to_goal, maximize=False, ends=False)
+            fewest_to_end = self.extreme(least_to_end, maximize=False, ends=True)
         return Bounds(
             self.largest(most_to_goal, ends=False),
             fewest_to_goal,
@@ -190,45 +182,44 @@ class _Search:
         )
 
     def largest(self, best: Int64Array, *, ends: bool, all_runs: bool = False) -> Extreme:
-        """The most over some runs, or a cycle that makes it unbounded."""
+        """Return the maximum cost, or a cycle that makes it unbounded."""
         heavy = self.runs[5] & (best >= 0)
         if heavy.any():
             fair = self.fair_lasso() if all_runs and self.fairness is not None else None
             lasso = fair or self.cycle(heavy)
             return Extreme(lasso=lasso, fair=fair is not None or self.is_fair(lasso))
-        return self.extreme(best, most=True, ends=ends, anywhere=all_runs)
+        return self.extreme(best, maximize=True, ends=ends, anywhere=all_runs)
 
     def is_fair(self, lasso: Lasso) -> bool:
-        """Whether every run is fair, or this one is."""
         if self.fairness is None:
             return True
         run = observe(self.graph, lasso, TRUE, Valuation({}, {}), self.fairness)
         return not treated_unfairly(run, self.fairness.kinds)
 
-    def extreme(self, best: Int64Array, *, most: bool, ends: bool, anywhere: bool = False) -> Extreme:
-        """The best value over all initial states, with a run that attains it."""
+    def extreme(self, best: Int64Array, *, maximize: bool, ends: bool, anywhere: bool = False) -> Extreme:
+        """Return the best cost over all initial states, with a run that attains it."""
         initial = self.graph.initial
         at_goal = initial[self.goal[initial]]
         values = best[self.component[self.roots]]
-        possible = values >= 0
+        is_defined = values >= 0
         value, start = None, -1
-        if possible.any():
-            roots, values = self.roots[possible], values[possible]
-            place = int(np.argmax(values) if most else np.argmin(values))
-            value, start = int(values[place]), int(roots[place])
-        if at_goal.size and (not ends or anywhere) and (value is None or (not most and value > 0)):
+        if is_defined.any():
+            roots, values = self.roots[is_defined], values[is_defined]
+            index = int(np.argmax(values) if maximize else np.argmin(values))
+            value, start = int(values[index]), int(roots[index])
+        if at_goal.size and (not ends or anywhere) and (value is None or (not maximize and value > 0)):
             value, start = 0, int(at_goal[0])
         if value is None:
             return Extreme()
         return Extreme(value, self.attain(best, start, value, to_goal=not ends or anywhere, anywhere=anywhere))
 
     def attain(self, best: Int64Array, start: int, value: int, *, to_goal: bool, anywhere: bool) -> Path:
-        """A run from ``start`` with this total: in each component to where the best way leaves it."""
+        """Build a run of cost ``value`` from ``start``, leaving each SCC by an optimal edge."""
         graph = self.graph
         steps: list[tuple[int, int]] = []
         state = start
         while not self.goal[state]:
-            number = int(self.component[state])
+            scc = int(self.component[state])
             if anywhere and value == 0:
                 break
             source, edge = way_out(
@@ -237,7 +228,7 @@ class _Search:
                 self.weights,
                 self.goal,
                 self.component,
-                self.order[self.parts[number] : self.parts[number + 1]],
+                self.order[self.parts[scc] : self.parts[scc + 1]],
                 best,
                 value,
                 to_goal,
@@ -253,15 +244,14 @@ class _Search:
         return Path(start, tuple(steps))
 
     def weight(self, edge: int) -> int:
-        """The weight of a transition."""
         return int(self.weights[edge]) if self.weights.size else 1
 
     def reach(self) -> PathTree:
-        """Shortest ways through states before the goal."""
+        """Return the shortest paths through the states before the goal."""
         return search(self.graph.offsets, self.graph.targets, self.region, self.roots)
 
     def cycle(self, heavy: BoolArray) -> Lasso:
-        """A lasso round a cycle of positive weight in one of these components; fairness is not looked at."""
+        """Return a lasso, fair or not, whose loop has positive weight and lies in one of the ``heavy`` SCCs."""
         graph = self.graph
         tree = self.reach()
         source, edge = first_heavy_edge(
@@ -282,7 +272,7 @@ class _Search:
         return Lasso(prefix.initial, prefix.steps, loop)
 
     def fair_lasso(self) -> Lasso | None:
-        """A fair run that never reaches the goal and adds weight for ever."""
+        """Return a fair run of infinite cost that never reaches the goal, if there is one."""
         assert self.fairness is not None
         graph = self.graph
         positive: Int32Array = np.ones(graph.transitions, np.int32)

@@ -1,7 +1,7 @@
-"""Branching time by fixpoints on the graph (E. M. Clarke, E. A. Emerson, A. P. Sistla, TOPLAS 8(2), 1986).
+"""CTL model checking by fixpoints (E. M. Clarke, E. A. Emerson, A. P. Sistla, TOPLAS 8(2), 1986).
 
-Plain semantics, *without fairness*: ``AF(p)`` speaks about every run, unfair ones included, and ``EG(p)``
-about some run, fair or not. A terminal state is its own only next state.
+Path quantifiers ignore fairness: ``AF(p)`` and ``EG(p)`` range over all runs, unfair ones included. A terminal state is
+its own only successor.
 """
 
 from __future__ import annotations
@@ -21,111 +21,113 @@ from conclave.liveness.shortest_paths import search
 from conclave.liveness.valuation import Valuation
 
 PASSES = 12
-"""Passes over all transitions before it is worth while to reverse them."""
+"""Number of sweeps over all transitions after which transposing the graph is cheaper."""
 
 
 @dataclass(frozen=True)
 class Satisfaction:
-    """Where formulas of branching time hold on a graph."""
+    """Computes and caches the sets of states that satisfy CTL formulas."""
 
     graph: Graph
     valuation: Valuation
     _known: dict[Formula, BoolArray] = field(default_factory=dict)
 
-    def states(self, claim: Formula) -> BoolArray:
-        """For each state whether the formula holds; ``UsageError`` for operators of linear time."""
-        if claim not in self._known:
-            self._known[claim] = self._states(claim)
-        return self._known[claim]
+    def states(self, formula: Formula) -> BoolArray:
+        """Return for each state whether ``formula`` holds. Raise ``UsageError`` for LTL operators."""
+        if formula not in self._known:
+            self._known[formula] = self._states(formula)
+        return self._known[formula]
 
-    def _states(self, claim: Formula) -> BoolArray:
-        match claim:
-            case Not(of):
-                return ~self.states(of)
+    def _states(self, formula: Formula) -> BoolArray:
+        match formula:
+            case Not(operand):
+                return ~self.states(operand)
             case And(left, right):
                 return self.states(left) & self.states(right)
             case Or(left, right):
                 return self.states(left) | self.states(right)
             case Implies(left, right):
                 return ~self.states(left) | self.states(right)
-            case Branching(path="E", operator="X", parts_=(of,)):
-                return self.before(self.states(of))
-            case Branching(path="A", operator="X", parts_=(of,)):
-                return ~self.before(~self.states(of))
-            case Branching(path="E", operator="F", parts_=(of,)):
-                return self.some_until(None, self.states(of))
-            case Branching(path="A", operator="F", parts_=(of,)):
-                return ~self.some_for_ever(~self.states(of))
-            case Branching(path="E", operator="G", parts_=(of,)):
-                return self.some_for_ever(self.states(of))
-            case Branching(path="A", operator="G", parts_=(of,)):
-                return ~self.some_until(None, ~self.states(of))
+            case Branching(path="E", operator="X", parts_=(operand,)):
+                return self.before(self.states(operand))
+            case Branching(path="A", operator="X", parts_=(operand,)):
+                return ~self.before(~self.states(operand))
+            case Branching(path="E", operator="F", parts_=(operand,)):
+                return self.some_until(None, self.states(operand))
+            case Branching(path="A", operator="F", parts_=(operand,)):
+                return ~self.some_for_ever(~self.states(operand))
+            case Branching(path="E", operator="G", parts_=(operand,)):
+                return self.some_for_ever(self.states(operand))
+            case Branching(path="A", operator="G", parts_=(operand,)):
+                return ~self.some_until(None, ~self.states(operand))
             case Branching(path="E", operator="U", parts_=(left, right)):
                 return self.some_until(self.states(left), self.states(right))
             case Branching(path="A", operator="U", parts_=(left, right)):
-                # it fails where the right never comes, or where the left ends before it
+                # A[p U q] fails if q never holds, or if p fails before q holds.
                 p, q = self.states(left), self.states(right)
                 return ~(self.some_for_ever(~q) | self.some_until(~q, ~p & ~q))
             case Branching():
-                raise UsageError(f"{claim.path}{claim.operator} does not take {len(claim.parts)} formulas")
-        return self.valuation.states(claim, self.graph.states)
+                raise UsageError(f"{formula.path}{formula.operator} does not take {len(formula.parts)} formulas")
+        return self.valuation.states(formula, self.graph.states)
 
     def before(self, goal: BoolArray) -> BoolArray:
-        """The states with a next state in ``goal``."""
+        """Return the states that satisfy ``EX goal``."""
         return has_successor(self.graph.offsets, self.graph.targets, goal)
 
     def some_until(self, through: BoolArray | None, goal: BoolArray) -> BoolArray:
-        """The states from which some run stays in ``through`` (None: anywhere) until it is in ``goal``."""
+        """Return the states that satisfy ``E[through U goal]``, or ``EF goal`` if ``through`` is None."""
         if not goal.any():
             return goal
         if through is None:
             through = np.ones(self.graph.states, np.bool_)
-        found = goal.copy()
+        satisfying = goal.copy()
         for _ in range(PASSES):
-            if not call(spread_backward, self.graph.offsets, self.graph.targets, self.graph.states, through, found):
-                return found
-        return backward(*self.graph.transposed, through, found)
+            if not call(
+                spread_backward, self.graph.offsets, self.graph.targets, self.graph.states, through, satisfying
+            ):
+                return satisfying
+        return backward(*self.graph.transposed, through, satisfying)
 
     def some_for_ever(self, inside: BoolArray) -> BoolArray:
-        """The states from which some run stays in ``inside`` for ever."""
+        """Return the states that satisfy ``EG inside``."""
         offsets, sources = self.graph.transposed
         return stay(self.graph.offsets, self.graph.targets, offsets, sources, inside)
 
-    def counterexample(self, claim: Formula) -> Path | None:
-        """A run to a state that shows why a formula fails.
+    def counterexample(self, formula: Formula) -> Path | None:
+        """Return a run to a state that refutes ``formula``, or None if it holds in all initial states.
 
-        For ``AG`` of something, and for conjunctions of such, the shortest run to a state in which that
-        fails; otherwise just the initial state in which the formula fails; None if it holds in all of them.
+        For ``AG p``, also inside a conjunction, this is a shortest run to a state that violates ``p``. For other
+        formulas, it is just a failing initial state.
         """
         graph = self.graph
-        failing = graph.initial[~self.states(claim)[graph.initial]]
+        failing = graph.initial[~self.states(formula)[graph.initial]]
         if not failing.size:
             return None
-        match claim:
+        match formula:
             case And(left, right):
                 return self.counterexample(left) or self.counterexample(right)
-            case Branching(path="A", operator="G", parts_=(of,)):
+            case Branching(path="A", operator="G", parts_=(operand,)):
                 region = np.zeros(graph.states, np.int32)
                 tree = search(graph.offsets, graph.targets, region, graph.initial)
-                bad = np.flatnonzero(~self.states(of) & (tree.depth >= 0))
+                bad = np.flatnonzero(~self.states(operand) & (tree.depth >= 0))
                 nearest = int(bad[np.argmin(tree.depth[bad])])
                 return path_along(graph, tree.path(nearest))
         return Path(int(failing[0]), ())
 
 
 def has_successor(offsets: Int64Array, targets: UInt32Array, goal: BoolArray) -> BoolArray:
-    """The states with a next state in ``goal``."""
-    found = np.zeros(goal.size, np.bool_)
-    call(mark_before, offsets, targets, goal.size, goal, found)
-    return found
+    """Return the states with a successor in ``goal``."""
+    marked = np.zeros(goal.size, np.bool_)
+    call(mark_before, offsets, targets, goal.size, goal, marked)
+    return marked
 
 
 def backward(offsets: Int64Array, sources: UInt32Array, through: BoolArray, goal: BoolArray) -> BoolArray:
-    """The states from which ``goal`` can be reached through states in ``through``; the edges are reversed."""
-    found, allowed = np.array(goal, np.bool_), np.ascontiguousarray(through, np.bool_)
-    queue = np.empty(found.size, np.int32)
-    call(search_backward, offsets, sources, allowed, found, queue, found.size)
-    return found
+    """Return the states that reach ``goal`` via states in ``through``, given the transposed graph."""
+    marked, allowed = np.array(goal, np.bool_), np.ascontiguousarray(through, np.bool_)
+    queue = np.empty(marked.size, np.int32)
+    call(search_backward, offsets, sources, allowed, marked, queue, marked.size)
+    return marked
 
 
 def stay(
@@ -135,9 +137,9 @@ def stay(
     reverse_sources: UInt32Array,
     inside: BoolArray,
 ) -> BoolArray:
-    """The states from which some run stays ``inside`` for ever: those that cannot stay are taken away."""
+    """Compute ``EG inside`` by repeatedly removing the states that have no successor left."""
     kept = inside.copy()
-    ways, queue = np.zeros(kept.size, np.int32), np.empty(kept.size, np.int32)
+    out_degree, queue = np.zeros(kept.size, np.int32), np.empty(kept.size, np.int32)
     reverse = (reverse_offsets, reverse_sources)
-    call(keep_who_can_stay, offsets, targets, kept.size, *reverse, kept, ways, queue)
+    call(keep_who_can_stay, offsets, targets, kept.size, *reverse, kept, out_degree, queue)
     return kept

@@ -1,4 +1,4 @@
-"""Does a temporal formula hold of a state graph, under fairness? If not, the run that shows it."""
+"""Decides an LTL or CTL formula on a state graph, and finds a counterexample if it fails."""
 
 from __future__ import annotations
 
@@ -26,16 +26,16 @@ from conclave.liveness.vacuity import empty_antecedent
 from conclave.liveness.valuation import Valuation
 
 WORTH_A_GUESS = 5_000
-"""Transitions from which on it takes longer to search all runs than to try one."""
+"""From this size on, one random run is tried before the exhaustive search."""
 
 
 @dataclass(frozen=True)
 class Result:
-    """Whether a formula holds, and the evidence.
+    """The outcome of checking a temporal formula.
 
-    lasso: for a formula of linear time that does not hold, a fair run that violates it.
-    path: for a formula of branching time that does not hold, where possible, a run to a state that shows it.
-    vacuous: why a formula that holds says nothing, or None.
+    lasso: a fair run that violates an LTL formula.
+    path: a run to a state that refutes a CTL formula.
+    vacuous: the reason why the formula holds vacuously, if it does.
     """
 
     holds: bool
@@ -54,29 +54,32 @@ def check(
     room: int | None = None,
     read: Callable[[Formula], Formula] = lambda claim: claim,
 ) -> Result:
-    """Decide a formula of linear time on all fair runs, or one of branching time in all initial states.
+    """Decide an LTL formula on all fair runs, or a CTL formula in all initial states.
 
-    atoms: for each predicate of the formula a bool per state. steps: for each step name a bool per label.
-    fairness: what is assumed of the labels; nothing if not given. Branching time ignores it. room: bytes that a
-    product with an automaton may take. read: what is decided in the place of the claim and of its parts. Raises
-    ``UsageError`` for unknown names, arrays of the wrong length, and formulas that mix linear with branching time or
-    are too large; ``MemoryError`` where the product has no room.
+    atoms: for each state predicate, a bool per state.
+    steps: for each step name, a bool per label.
+    fairness: the fairness constraints; none by default. CTL ignores them.
+    free_memory: bytes available for the product with a Büchi automaton.
+    rewrite: applied to the formula, and to its antecedents, before they are decided.
+
+    Raise ``UsageError`` for unknown names, arrays of the wrong length, and formulas that are too large or mix LTL with
+    CTL. Raise ``MemoryError`` if the product does not fit.
     """
-    states = Graph.of(graph)
-    problem = Problem(states, Valuation(atoms or {}, steps or {}), fairness or _no_fairness(states), room)
-    wanted = formula(claim)
-    branching, decided = is_branching(wanted), read(wanted)
-    problem.valuation.fits(states, decided)
-    problem.fairness.fits(states)
+    csr = Graph.of(graph)
+    checker = Problem(csr, Valuation(atoms or {}, steps or {}), fairness or _no_fairness(csr), room)
+    original = formula(claim)
+    uses_ctl, rewritten = is_branching(original), read(original)
+    checker.valuation.fits(csr, rewritten)
+    checker.fairness.fits(csr)
     lasso = path = None
-    if branching:
-        path = problem.branching.counterexample(decided)
+    if uses_ctl:
+        path = checker.branching.counterexample(rewritten)
     else:
-        lasso = problem.counterexample(decided)
+        lasso = checker.counterexample(rewritten)
     holds = lasso is None and path is None
     vacuous = None
     if holds and finds_vacuity:
-        vacuous = empty_antecedent(wanted, lambda part: problem.holds(read(part)))
+        vacuous = empty_antecedent(original, lambda part: checker.holds(read(part)))
     return Result(holds, lasso, path, vacuous)
 
 
@@ -86,7 +89,7 @@ def _no_fairness(graph: Graph) -> Fairness:
 
 @dataclass
 class Problem:
-    """A graph with its atoms and fairness."""
+    """Decides formulas on one graph, with a fixed valuation and fairness constraints."""
 
     graph: Graph
     valuation: Valuation
@@ -95,26 +98,24 @@ class Problem:
 
     @property
     def branching(self) -> Satisfaction:
-        """Branching time on the same graph."""
         return Satisfaction(self.graph, self.valuation)
 
     @cached_property
     def reached(self) -> PathTree:
-        """The search of all states from the initial ones."""
+        """The breadth-first tree from the initial states."""
         graph = self.graph
         return search(graph.offsets, graph.targets, np.zeros(graph.states, np.int32), graph.initial)
 
     def holds(self, claim: Formula) -> bool:
-        """Whether a formula holds, without evidence."""
         if is_branching(claim):
             return bool(self.branching.states(claim)[self.graph.initial].all())
         if isinstance(claim, Always) and is_propositional(claim.of):
-            # every finite run can be continued fairly, so that reachability is enough
+            # Every finite run has a fair extension, so reachability decides an invariant.
             return not (~self.where(claim.of) & (self.reached.depth >= 0)).any()
         return not self.is_refuted_by_chance(claim) and self.counterexample(claim) is None
 
     def is_refuted_by_chance(self, claim: Formula) -> bool:
-        """Whether one random run is fair and violates a formula, as it does with most that are expected to fail."""
+        """Return whether one random lasso is a counterexample. This refutes most formulas that are expected to fail."""
         lasso = random_lasso(self.graph) if self.graph.transitions >= WORTH_A_GUESS else None
         if lasso is None:
             return False
@@ -122,7 +123,7 @@ class Problem:
         return not check_lasso(observed, claim, self.fairness.kinds)
 
     def counterexample(self, claim: Formula) -> Lasso | None:
-        """A fair run that violates a formula of linear time, confirmed; None if there is none."""
+        """Return a validated fair run that violates an LTL formula, or None."""
         for part in conjuncts(claim):
             shape = shape_of(part)
             lasso = self.by_shape(shape) if shape else self.by_automaton(part)
@@ -130,26 +131,26 @@ class Problem:
                 return self.confirmed(lasso, claim)
         return None
 
-    def confirmed(self, lasso: Lasso, claim: Formula) -> Lasso:
-        """The counterexample, made shorter where it can be, after an independent check."""
+    def confirmed(self, lasso: Lasso, formula: Formula) -> Lasso:
+        """Check a counterexample independently of the search that found it, then shorten it."""
 
-        def problems(run: Lasso) -> list[str]:
-            observed = observe(self.graph, run, claim, self.valuation, self.fairness)
-            return check_run(self.graph, run) + check_lasso(observed, claim, self.fairness.kinds)
+        def find_errors(run: Lasso) -> list[str]:
+            observed = observe(self.graph, run, formula, self.valuation, self.fairness)
+            return check_run(self.graph, run) + check_lasso(observed, formula, self.fairness.kinds)
 
-        wrong = problems(lasso)
-        if wrong:
-            raise AssertionError(f"a wrong counterexample to {claim}: {'; '.join(wrong)}")
-        return shortened(lasso, lambda run: not problems(run))
+        errors = find_errors(lasso)
+        if errors:
+            raise AssertionError(f"a wrong counterexample to {formula}: {'; '.join(errors)}")
+        return shortened(lasso, lambda run: not find_errors(run))
 
-    def by_automaton(self, claim: Formula) -> Lasso | None:
-        """A counterexample found in the product with the automaton of the negated formula."""
-        coarse, valuation = with_few_atoms(claim, self.valuation, self.graph.states)
-        pairs, rest = violation_of(coarse)
+    def by_automaton(self, formula: Formula) -> Lasso | None:
+        """Search for a counterexample in the product with the Büchi automaton of the negated formula."""
+        abstracted, valuation = with_few_atoms(formula, self.valuation, self.graph.states)
+        pairs, rest = violation_of(abstracted)
         try:
             automaton = automaton_of(rest)
         except UsageError:
-            raise UsageError(f"{claim} needs too large an automaton: split it into parts") from None
+            raise UsageError(f"{formula} needs too large an automaton: split it into parts") from None
         if not automaton.states:
             return None
         arena, roots = product(self.graph, automaton, valuation, self.fairness, self.room)
@@ -162,25 +163,24 @@ class Problem:
         tree = fair.tree or search(arena.offsets, arena.targets, region, roots)
         return shortest_lasso(arena, fair, Stages([tree]))
 
-    def where(self, claim: Formula) -> BoolArray:
-        """The states in which a formula about one state holds."""
-        return self.valuation.states(claim, self.graph.states)
+    def where(self, formula: Formula) -> BoolArray:
+        return self.valuation.states(formula, self.graph.states)
 
     def by_shape(self, shape: FormulaShape) -> Lasso | None:
-        """A counterexample of a common shape."""
-        found = self.fair_part(shape)
-        return None if found is None else shortest_lasso(*found)
+        """Search for a counterexample on the state graph itself, without an automaton."""
+        violation = self.fair_part(shape)
+        return None if violation is None else shortest_lasso(*violation)
 
     def fair_part(self, shape: FormulaShape) -> tuple[Arena, FairComponents, Stages] | None:
-        """Where runs of a shape can stay, and how they get there; None if there are none."""
+        """Return the fair SCCs in which runs of ``shape`` can stay and the paths to them, or None."""
         graph = self.graph
         region = np.zeros(graph.states, np.int32)
         if shape.hold != TRUE:
             region[~self.where(shape.hold)] = -1
         acceptance, required = EMPTY, (1 << len(shape.recur)) - 1
         for k, recurring in enumerate(shape.recur):
-            here = self.where(recurring).astype(np.int32) << k
-            acceptance = acceptance | here if k else here
+            bits = self.where(recurring).astype(np.int32) << k
+            acceptance = acceptance | bits if k else bits
         arena = Arena.of_states(graph, self.fairness, node_acceptance=acceptance, required=required)
         if shape.trigger is None:
             roots = graph.initial
@@ -194,17 +194,17 @@ class Problem:
         roots = np.flatnonzero(self.where(shape.trigger))
         if not roots.size or not self.components(arena, region, roots).count:
             return None
-        # only now is it worth while to ask which of the triggers can be reached
-        before = self.reached
-        roots = roots[before.depth[roots] >= 0]
+        # Reachability of the triggers is computed last, since most formulas hold without it.
+        to_trigger = self.reached
+        roots = roots[to_trigger.depth[roots] >= 0]
         if roots.size and shape.is_over_at_trigger:
-            roots = roots[before.depth[roots] == before.depth[roots].min()]
+            roots = roots[to_trigger.depth[roots] == to_trigger.depth[roots].min()]
         fair = self.components(arena, region, roots)
         if not fair.count:
             return None
-        after = search(graph.offsets, graph.targets, region, roots, before.depth[roots])
-        return arena, fair, Stages([before, after])
+        from_trigger = search(graph.offsets, graph.targets, region, roots, to_trigger.depth[roots])
+        return arena, fair, Stages([to_trigger, from_trigger])
 
     def components(self, arena: Arena, region: Int32Array, roots: Int64Array) -> FairComponents:
-        """The fair components that can be reached from ``roots``; see ``fair_components``."""
+        """Return the fair SCCs that are reachable from ``roots``. Symmetry reduction overrides this."""
         return fair_components(arena, region, roots)

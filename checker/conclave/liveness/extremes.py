@@ -1,7 +1,6 @@
-"""The heaviest and the lightest runs before a goal.
+"""NumPy wrappers for the cost kernels in ``kernels_bounds.py``.
 
-All take an array with the weight of each transition, which is empty for 1 each. In arrays of totals, -1 means that
-there is no such run.
+An empty ``weights`` array gives every transition weight 1. A cost of -1 means that there is no such run.
 """
 
 from __future__ import annotations
@@ -20,8 +19,9 @@ from conclave.liveness.kernels_bounds import (
 )
 
 PossibleRuns: TypeAlias = tuple[Int64Array, Int64Array, Int64Array, Int64Array, Int64Array, BoolArray]
-"""Per component: the most to the goal, the most to an end, the most of any run, the fewest to the goal, the
-fewest to an end, and whether it has a transition of positive weight inside."""
+"""For each SCC: the maximum cost to the goal, to a terminal state, and of any run; the minimum cost to the goal and to
+a terminal state; and whether the SCC is *heavy*, that is, contains an edge of positive weight.
+"""
 
 
 def extremes(
@@ -33,14 +33,14 @@ def extremes(
     order: Int32Array,
     bounds: Int32Array,
 ) -> PossibleRuns:
-    """The heaviest and lightest runs out of every component, right where none is heavy inside."""
+    """Compute the extreme costs from every SCC. They are exact if no SCC is heavy."""
     count = bounds.size - 1
     totals = np.empty((5, count), np.int64)
     heavy = np.empty(count, np.bool_)
     graph = (offsets, targets, weights, weights.size > 0)
     call(weigh_components, *graph, goal, component, order, bounds, count, *totals, heavy)
-    most_to_goal, most_to_end, most, least_to_goal, least_to_end = totals
-    return most_to_goal, most_to_end, most, least_to_goal, least_to_end, heavy
+    max_to_goal, max_to_end, max_any, min_to_goal, min_to_end = totals
+    return max_to_goal, max_to_end, max_any, min_to_goal, min_to_end, heavy
 
 
 def way_out(
@@ -54,14 +54,14 @@ def way_out(
     value: int,
     to_goal: bool,
 ) -> tuple[int, int]:
-    """A state of a component and a transition out of it after which the rest of ``value`` can be attained.
+    """Return a state of an SCC and an edge out of the SCC by which a run can cost exactly ``value``.
 
-    The transition is -1 where the run ends there: in a terminal state, with nothing left.
+    The edge is -1 if the run ends in that state, which is then terminal.
     """
-    found = np.empty(1, np.int64)
+    edge = np.empty(1, np.int64)
     graph = (offsets, targets, weights, weights.size > 0)
-    state = call(leave_component, *graph, goal, component, members, members.size, best, value, to_goal, found)
-    return state, int(found[0])
+    state = call(leave_component, *graph, goal, component, members, members.size, best, value, to_goal, edge)
+    return state, int(edge[0])
 
 
 def first_heavy_edge(
@@ -72,11 +72,11 @@ def first_heavy_edge(
     heavy: BoolArray,
     depth: Int32Array,
 ) -> tuple[int, int]:
-    """The nearest transition of positive weight inside of a heavy component: its source and its number."""
-    found = np.empty(1, np.int64)
+    """Return the source and index of the nearest edge of positive weight inside a heavy SCC."""
+    edge = np.empty(1, np.int64)
     graph = (offsets, targets, weights, weights.size > 0)
-    source = call(find_heavy_edge, *graph, component, component.size, heavy, depth, found)
-    return source, int(found[0])
+    source = call(find_heavy_edge, *graph, component, component.size, heavy, depth, edge)
+    return source, int(edge[0])
 
 
 def cheapest(
@@ -88,14 +88,14 @@ def cheapest(
     unit: int = 1,
     step: int = 0,
 ) -> tuple[Int64Array, Int64Array, int, int]:
-    """The lightest way to every state, the last transition on it, and the nearest goal and end (or -1).
+    """Return each state's distance and parent edge, and the nearest goal and terminal state (or -1).
 
-    A transition adds ``unit`` times its weight to a way, and ``step``.
+    An edge costs ``unit * weight + step``.
     """
-    distance, before = np.full((2, goal.size), -1, np.int64)
+    distance, parent_edge = np.full((2, goal.size), -1, np.int64)
     settled = np.zeros(goal.size, np.bool_)
     queue = np.empty((2, initial.size + targets.size), np.int64)
     nearest = np.empty(2, np.int64)
     graph = (offsets, targets, weights, weights.size > 0, unit, step)
-    call(find_cheapest, *graph, goal, initial, initial.size, distance, before, settled, *queue, nearest)
-    return distance, before, int(nearest[0]), int(nearest[1])
+    call(find_cheapest, *graph, goal, initial, initial.size, distance, parent_edge, settled, *queue, nearest)
+    return distance, parent_edge, int(nearest[0]), int(nearest[1])

@@ -1,4 +1,4 @@
-"""Fairness assumptions: which step instances cannot be put off for ever."""
+"""Weak and strong fairness constraints on groups of transition labels."""
 
 from __future__ import annotations
 
@@ -14,10 +14,10 @@ from conclave.liveness.graph import Graph, Int32Array
 
 
 class Kind(Enum):
-    """How strong the assumption on one group of step instances is.
+    """The strength of a fairness constraint.
 
-    WEAK: a group that from some time on is always enabled is taken again and again.
-    STRONG: a group that is enabled again and again is taken again and again.
+    WEAK: a group that is eventually always enabled is taken infinitely often. STRONG: a group that is enabled
+    infinitely often is taken infinitely often.
     """
 
     WEAK = "weak"
@@ -30,14 +30,12 @@ STRONG = Kind.STRONG
 
 @dataclass(frozen=True)
 class Fairness:
-    """Groups of labels, and what is assumed of each group.
+    """A partition of labels into groups, each weakly or strongly fair.
 
-    group_of_label: int32, for each label its group, or -1 where nothing is assumed (faults).
-    kinds: for each group, weak or strong.
+    A transition takes the group of its label. A state enables the groups of its outgoing transitions.
 
-    A group is enabled in a state if some transition out of it carries a label of the group, and taken by a
-    transition that does. In a terminal state every group is disabled.
-    Raises ``UsageError`` for a group without a kind.
+    group_of_label: the group of each label, or -1 if no fairness is assumed, as for faults.
+    kinds: the strength of each group. A missing entry raises ``UsageError``.
     """
 
     group_of_label: Int32Array
@@ -52,25 +50,23 @@ class Fairness:
 
     @staticmethod
     def of(group_of_label: ArrayLike, kinds: Sequence[Kind]) -> Fairness:
-        """Fairness from anything like an array of groups."""
         return Fairness(np.ascontiguousarray(group_of_label, np.int32), tuple(kinds))
 
     @staticmethod
     def none(labels: int) -> Fairness:
-        """No assumption on any of so many labels: every run counts."""
+        """Return constraints under which every run is fair."""
         return Fairness(np.full(labels, -1, np.int32))
 
     @property
     def groups(self) -> int:
-        """The number of groups."""
         return len(self.kinds)
 
     def group(self, label: int) -> int:
-        """The group of a label; -1 for none, and for stuttering."""
+        """Return the group of ``label``, or -1 if it has none or is ``STUTTER``."""
         return int(self.group_of_label[label]) if label >= 0 else -1
 
     def enabled(self, graph: Graph, state: int) -> frozenset[int]:
-        """The groups that are enabled in a state."""
+        """Return the groups that are enabled in ``state``."""
         return frozenset(self.group(label) for label, _ in graph.successors(state)) - {-1}
 
     def fits(self, graph: Graph) -> None:

@@ -1,4 +1,4 @@
-"""The state graph as arrays: what the temporal engine works on."""
+"""The state graph in compressed sparse row (CSR) format."""
 
 from __future__ import annotations
 
@@ -20,14 +20,14 @@ Int64Array = NDArray[np.int64]
 UInt32Array = NDArray[np.uint32]
 
 NO_STEP = 0xFFFFFFFF
-"""In arrays of labels: no step at all, the stuttering of a terminal state."""
+"""The label of stuttering in a terminal state, in unsigned label arrays."""
 
 STUTTER = -1
-"""In lassos: the label of stuttering in a terminal state."""
+"""The label of stuttering in a terminal state, in lassos."""
 
 
 class GraphArrays(Protocol):
-    """Whatever has the four arrays of a ``Graph``; the explorer's graph does."""
+    """Any object with the four arrays of a ``Graph``, such as the explorer's graph."""
 
     @property
     def offsets(self) -> Any: ...
@@ -44,16 +44,13 @@ class GraphArrays(Protocol):
 
 @dataclass(frozen=True)
 class Graph:
-    """A transition system in compressed sparse rows.
+    """A labeled transition system in compressed sparse rows.
 
-    offsets: int64 (states + 1): the transitions out of state s are those from ``offsets[s]`` up to, and
-    without, ``offsets[s + 1]``.
-    targets: uint32 (transitions): the state that a transition leads to.
-    labels: uint32 (transitions): the number of the step instance that a transition is.
-    initial: int64: the initial states.
+    A state without transitions is terminal: a run stutters there forever. Inconsistent arrays raise ``UsageError``.
 
-    A state without transitions is terminal: a run that gets there stutters for ever, without any step.
-    Raises ``UsageError`` for arrays that do not fit each other.
+    offsets: the transitions out of state s are ``range(offsets[s], offsets[s + 1])``.
+    targets: the target state of each transition.
+    labels: the label of each transition, which identifies its rule instance.
     """
 
     offsets: Int64Array
@@ -74,14 +71,13 @@ class Graph:
 
     @staticmethod
     def of(graph: GraphArrays) -> Graph:
-        """A graph with the arrays of ``graph``, converted only where their types differ."""
+        """Return ``graph`` as a ``Graph``, copying only the arrays whose type differs."""
         if isinstance(graph, Graph):
             return graph
         return Graph.from_arrays(graph.offsets, graph.targets, graph.labels, graph.initial)
 
     @staticmethod
     def from_arrays(offsets: ArrayLike, targets: ArrayLike, labels: ArrayLike, initial: ArrayLike) -> Graph:
-        """A graph from anything like arrays."""
         return Graph(
             np.ascontiguousarray(offsets, np.int64),
             np.ascontiguousarray(targets, np.uint32),
@@ -91,35 +87,32 @@ class Graph:
 
     @property
     def states(self) -> int:
-        """The number of states."""
         return int(self.offsets.size) - 1
 
     @property
     def transitions(self) -> int:
-        """The number of transitions."""
         return int(self.targets.size)
 
     def successors(self, state: int) -> Iterator[tuple[int, int]]:
-        """Label and target of every transition out of a state (none at all for a terminal one)."""
+        """Yield the label and target of each transition out of ``state``."""
         first, last = int(self.offsets[state]), int(self.offsets[state + 1])
         for label, target in zip(self.labels[first:last], self.targets[first:last], strict=True):
             yield int(label), int(target)
 
     @cached_property
     def terminal(self) -> BoolArray:
-        """For each state: whether it has no transitions."""
         return np.asarray(self.offsets[1:] == self.offsets[:-1], np.bool_)
 
     @cached_property
     def transposed(self) -> tuple[Int64Array, UInt32Array]:
-        """Offsets and sources of the transitions into each state; built once, when first asked for."""
+        """The offsets and sources of the incoming transitions of each state."""
         return transpose(self.offsets, self.targets)
 
 
 def transpose(offsets: Int64Array, targets: UInt32Array) -> tuple[Int64Array, UInt32Array]:
-    """Compressed sparse rows of the reversed edges: offsets (int64) and sources (uint32)."""
+    """Return the offsets and sources of the reversed graph."""
     states = int(offsets.size) - 1
-    reverse, free = np.zeros(states + 1, np.int64), np.empty(states, np.int64)
+    reverse, cursor = np.zeros(states + 1, np.int64), np.empty(states, np.int64)
     sources = np.empty(targets.size, np.uint32)
-    call(reverse_edges, offsets, targets, states, reverse, sources, free)
+    call(reverse_edges, offsets, targets, states, reverse, sources, cursor)
     return reverse, sources

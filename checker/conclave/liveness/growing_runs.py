@@ -1,8 +1,8 @@
-"""Runs in which endless numbers grow for ever: what is owed in them is not told by the states of the graph.
+"""Finds counterexamples in which unbounded counters grow forever.
 
-A message is known there by how far its number is ahead of the lowest. Where the lowest grows, the same message is soon
-another one, and others take its place. So the graph may call a run unfair that is fair: in truth no message with a
-number stays on its way for ever in such a run.
+States store counters relative to their minimum. While the minimum grows, the relative value of a message changes, and
+other messages take its place. A label can thus look permanently enabled although no single message stays in transit, so
+the graph would reject a fair run as unfair. Such runs are checked under weaker fairness constraints.
 """
 
 from __future__ import annotations
@@ -21,28 +21,34 @@ from conclave.liveness.stuttering import Resting
 from conclave.liveness.valuation import Valuation
 
 
-def check_growing(runs: RunGraph, resting: Resting, claim: Formula, valuation: Valuation) -> Result | None:
-    """A violation of a formula of linear time by such a run, if there is one.
+def check_growing(runs: RunGraph, resting: Resting, formula: Formula, valuation: Valuation) -> Result | None:
+    """Return a violation of an LTL formula by a run whose counters grow forever, or None.
 
-    Steps in which a lowest number grows get labels of their own.
+    Each label is split by the set of counter types whose minimum the transition raises.
     """
     graph, labels = resting.graph, resting.label + 1
     offsets = (runs.graph if runs.way_out is None else runs.way_out.graph).offsets
-    for owed, raising in runs.growing():
-        grown, every = np.zeros(graph.transitions, np.uint32), np.arange(labels << len(raising)) // labels
-        named = {name: np.tile(values, 1 << len(raising)) for name, values in valuation.steps.items()}
-        wanted = runs.read(claim)
+    for fairness, raising in runs.growing():
+        growth, growth_of_label = np.zeros(graph.transitions, np.uint32), np.arange(labels << len(raising)) // labels
+        steps = {name: np.tile(values, 1 << len(raising)) for name, values in valuation.steps.items()}
+        weakened = runs.read(formula)
         for k, grows in enumerate(raising):
-            grown |= np.insert(runs.of_transitions(grows), offsets[resting.idle + 1], False).astype(
+            growth |= np.insert(runs.of_transitions(grows), offsets[resting.idle + 1], False).astype(
                 np.uint32
             ) << np.uint32(k)
             step = StepAtom(f"lowest number {k} grows")
-            named[step.name] = every >> k & 1 == 1
-            wanted |= Eventually(Always(~step))
-        told = Graph(graph.offsets, graph.targets, graph.labels + np.uint32(labels) * grown, graph.initial)
-        groups = np.tile(np.append(owed.group_of_label, np.int32(-1)), 1 << len(raising))
+            steps[step.name] = growth_of_label >> k & 1 == 1
+            weakened |= Eventually(Always(~step))
+        relabeled = Graph(graph.offsets, graph.targets, graph.labels + np.uint32(labels) * growth, graph.initial)
+        groups = np.tile(np.append(fairness.group_of_label, np.int32(-1)), 1 << len(raising))
         result = check(
-            told, wanted, valuation.atoms, named, Fairness(groups, owed.kinds), finds_vacuity=False, room=runs.room
+            relabeled,
+            weakened,
+            valuation.atoms,
+            steps,
+            Fairness(groups, fairness.kinds),
+            finds_vacuity=False,
+            room=runs.room,
         )
         if result.lasso is not None:
             return replace(result, lasso=_plain(result.lasso, labels))
@@ -50,6 +56,5 @@ def check_growing(runs: RunGraph, resting: Resting, claim: Formula, valuation: V
 
 
 def _plain(lasso: Lasso, labels: int) -> Lasso:
-    """The run with the labels that its steps have otherwise."""
     prefix, loop = (tuple((label % labels, target) for label, target in part) for part in (lasso.prefix, lasso.loop))
     return Lasso(lasso.initial, prefix, loop)

@@ -1,7 +1,7 @@
-"""Formulas about models with a horizon, beyond which nothing is known of runs.
+"""Rewrites temporal formulas for models with a horizon, beyond which runs are unknown.
 
-A step beyond a bound leads to a state in which nothing goes wrong: whatever is asked there has the answer that suits
-the claim. So a run refutes it by what happens before the horizon, or by going on forever within it.
+A step beyond a bound leads to a sink state in which every atom takes the value that favors the formula. A run can
+therefore refute the formula only before the horizon, or by staying within the bounds forever.
 """
 
 from __future__ import annotations
@@ -10,39 +10,38 @@ from conclave.language.formula import Atom, Eventually, Formula, Implies, LeadsT
 from conclave.runs.horizon import HORIZON, at_horizon
 
 AT_HORIZON = Atom("at the horizon", at_horizon)
-"""Some step leads beyond a bound."""
+"""Holds in the states in which a bound cuts off a step."""
 
 OUTSIDE = Atom("beyond the horizon")
-"""Holds in the state that steps beyond a bound lead to."""
+"""Holds only in the sink state."""
 
 WAY_OUT = StepAtom(HORIZON.name)
-"""Such a step is taken."""
+"""Matches the steps into the sink state."""
 
 
-def up_to_horizon(claim: Formula) -> Formula:
-    """What is claimed as far as the model goes: that a formula holds, if only what is beyond the horizon is right."""
-    return _read(claim, True)
+def up_to_horizon(formula: Formula) -> Formula:
+    """Weaken ``formula`` so that nothing beyond the horizon can refute it."""
+    return _read(formula, True)
 
 
-def _read(claim: Formula, is_claimed: bool) -> Formula:
-    """A formula that stands under an even number of negations, or under an odd one."""
-    match claim:
+def _read(formula: Formula, is_positive: bool) -> Formula:
+    match formula:
         case Atom():
-            return claim | OUTSIDE if is_claimed else claim & ~OUTSIDE
+            return formula | OUTSIDE if is_positive else formula & ~OUTSIDE
         case StepAtom():
-            return claim | WAY_OUT | OUTSIDE if is_claimed else claim & ~WAY_OUT & ~OUTSIDE
-        case Not(of):
-            return Not(_read(of, not is_claimed))
+            return formula | WAY_OUT | OUTSIDE if is_positive else formula & ~WAY_OUT & ~OUTSIDE
+        case Not(operand):
+            return Not(_read(operand, not is_positive))
         case Implies(left, right) | LeadsTo(left, right):
-            return type(claim)(_read(left, not is_claimed), _read(right, is_claimed))
-    return claim.rebuild(*(_read(part, is_claimed) for part in claim.parts)) if claim.parts else claim
+            return type(formula)(_read(left, not is_positive), _read(right, is_positive))
+    return formula.rebuild(*(_read(part, is_positive) for part in formula.parts)) if formula.parts else formula
 
 
-def away_from_horizon(claim: Formula) -> Formula:
-    """What is claimed of the runs that never come to the horizon, for engines that do not look at steps beyond it."""
-    return claim | Eventually(AT_HORIZON)
+def away_from_horizon(formula: Formula) -> Formula:
+    """Restrict ``formula`` to the runs that never reach the horizon, for engines that have no sink state."""
+    return formula | Eventually(AT_HORIZON)
 
 
-def waits(claim: Formula) -> bool:
-    """Whether a formula of linear time claims that something comes, which a run that is cut short never refutes."""
-    return any(isinstance(part, Eventually | Until | LeadsTo) for part in claim.walk())
+def waits(formula: Formula) -> bool:
+    """Return whether an LTL formula contains an eventuality, which a truncated run cannot refute."""
+    return any(isinstance(part, Eventually | Until | LeadsTo) for part in formula.walk())

@@ -1,4 +1,4 @@
-"""Calls of kernels with NumPy's arrays."""
+"""Calls compiled kernels on NumPy arrays."""
 
 from __future__ import annotations
 
@@ -16,48 +16,47 @@ from conclave.native.kernels.kernel_language import arrays
 from conclave.native.kernels.load_kernels import load_kernels
 
 LARGE = 1 << 25
-"""Bytes in arrays from which on a kernel may take longer than anybody wants to wait who has pressed Ctrl-C."""
+"""On arguments of this size, a kernel may run long enough to delay Ctrl-C noticeably."""
 
 
 def call(kernel: Callable[..., int], *arguments: NDArray[Any] | int) -> int:
-    """Run the machine code of a kernel on arrays and numbers; what it returns.
+    """Run the machine code of ``kernel`` and return its result.
 
-    Where that may take long, a thread of its own does it, so that Ctrl-C and deadlines are heeded; what it has begun it
-    then ends on its own. Raises ``TypeError`` for an array that is not of the kind that the kernel declares, or has
-    gaps.
+    A large call runs in a thread, so that Ctrl-C and deadlines can interrupt the wait; the thread then finishes
+    unobserved. Raise ``TypeError`` if an array has the wrong element size or is not contiguous.
     """
-    given, size = [], 0
+    raw_arguments, size = [], 0
     for width, argument in zip(_widths(kernel), arguments, strict=True):
         if width == 0:
-            given.append(int(argument))
+            raw_arguments.append(int(argument))
             continue
         assert isinstance(argument, np.ndarray)
         if argument.itemsize != width or not argument.flags.c_contiguous:
             raise TypeError(f"{kernel.__name__} takes arrays of {width} bytes an element, not {argument.dtype}")
-        given.append(argument.ctypes.data)
+        raw_arguments.append(argument.ctypes.data)
         size += argument.nbytes
     native: Callable[..., int] = getattr(load_kernels(), kernel.__name__)
     if size < LARGE:
-        return native(*given)
-    return _in_a_thread(native, given, arguments)
+        return native(*raw_arguments)
+    return _in_a_thread(native, raw_arguments, arguments)
 
 
-def _in_a_thread(native: Callable[..., int], given: list[int], arguments: object) -> int:
-    """The same by another thread, which keeps the arrays alive for as long as it needs them."""
-    outcome: Future[int] = Future()
+def _in_a_thread(native: Callable[..., int], raw_arguments: list[int], arguments: object) -> int:
+    """Call ``native`` in a daemon thread that holds ``arguments``, so that the arrays outlive the call."""
+    future: Future[int] = Future()
 
     def work(_: object) -> None:
         try:
-            outcome.set_result(native(*given))
-        except BaseException as problem:  # whoever waits is to know
-            outcome.set_exception(problem)
+            future.set_result(native(*raw_arguments))
+        except BaseException as error:  # re-raised in the waiting thread
+            future.set_exception(error)
 
     threading.Thread(target=work, args=(arguments,), name=native.__name__, daemon=True).start()
-    return result_of(outcome)
+    return result_of(future)
 
 
 @cache
 def _widths(kernel: Callable[..., int]) -> tuple[int, ...]:
-    """Bytes of an element of each argument; 0 for a number."""
+    """Return the element size in bytes of each parameter, or 0 for an integer."""
     kinds = [kind for name, kind in kernel.__annotations__.items() if name != "return"]
     return tuple(arrays[kind].bits // 8 if kind in arrays else 0 for kind in kinds)

@@ -1,8 +1,10 @@
-"""The heaviest and the lightest runs of a state graph before a goal: values by component, and shortest ways.
+"""Kernels for the minimum and maximum cost of reaching a goal: dynamic programming over SCCs, and Dijkstra.
 
-Graphs are compressed sparse rows with ``offsets`` of 64 bits, and ``targets`` of 32. weighed: whether ``weights`` has
-one for each transition; if not, each is 1. goal: by state, whether it is one. component: by state, negative for those
-that no run comes to before a goal. A total, a state or a transition is -1 where there is none.
+Graphs are compressed sparse rows. A cost, state or edge of -1 means "none". Common parameters:
+
+has_weights: whether ``weights`` has an entry for each edge; otherwise every weight is 1.
+goal: for each state, whether it is a goal.
+component: the SCC of each state; negative if no run reaches the state before a goal.
 """
 
 from __future__ import annotations
@@ -11,18 +13,17 @@ from conclave.native.kernels.kernel_language import Bytes, Halves, Ints, Longs, 
 
 
 @inline
-def weight_of(weights: Halves, weighed: int, edge: int) -> int:
-    """The weight of a transition: 1, unless there is an array of weights."""
-    if weighed == 0:
+def weight_of(weights: Halves, has_weights: int, edge: int) -> int:
+    if has_weights == 0:
         return 1
     return weights[edge]
 
 
 @inline
-def lesser(total: int, other: int) -> int:
-    """The lesser of two totals, of which the first may be none."""
-    if total < 0 or other < total:
-        return other
+def lesser(total: int, candidate: int) -> int:
+    """Return the smaller cost, where a negative ``total`` stands for infinity."""
+    if total < 0 or candidate < total:
+        return candidate
     return total
 
 
@@ -31,66 +32,66 @@ def weigh_components(
     offsets: Longs,
     targets: Halves,
     weights: Halves,
-    weighed: int,
+    has_weights: int,
     goal: Bytes,
     component: Ints,
     order: Ints,
     bounds: Ints,
     components: int,
-    most_to_goal: Longs,
-    most_to_end: Longs,
-    most: Longs,
-    least_to_goal: Longs,
-    least_to_end: Longs,
+    max_to_goal: Longs,
+    max_to_end: Longs,
+    max_any: Longs,
+    min_to_goal: Longs,
+    min_to_end: Longs,
     heavy: Bytes,
 ) -> int:
-    """The heaviest and the lightest runs out of each component, right where none is heavy inside. How many are heavy.
+    """Compute the extreme costs from each SCC, which are exact if none is heavy. Return the number of heavy SCCs.
 
-    order, bounds: the states of each component, successors first. heavy: whether a component has a transition of
-    positive weight inside.
+    order, bounds: the states of each SCC, in reverse topological order.
+    heavy: output; whether an SCC contains an edge of positive weight.
     """
-    found = 0
-    for number in range(components):
-        goal_most = -1
-        end_most = -1
-        any_most = 0
-        goal_least = -1
-        end_least = -1
+    heavy_count = 0
+    for scc in range(components):
+        goal_max = -1
+        end_max = -1
+        any_max = 0
+        goal_min = -1
+        end_min = -1
         is_heavy = False
-        for place in range(bounds[number], bounds[number + 1]):
-            state = order[place]
+        for i in range(bounds[scc], bounds[scc + 1]):
+            state = order[i]
             begin = offsets[state]
             end = offsets[state + 1]
             if begin == end:
-                end_most = max(end_most, 0)
-                end_least = 0
+                end_max = max(end_max, 0)
+                end_min = 0
             for edge in range(begin, end):
                 target = targets[edge]
-                weight = weight_of(weights, weighed, edge)
+                weight = weight_of(weights, has_weights, edge)
                 if goal[target] != 0:
-                    goal_most = max(goal_most, weight)
-                    any_most = max(any_most, weight)
-                    goal_least = lesser(goal_least, weight)
+                    goal_max = max(goal_max, weight)
+                    any_max = max(any_max, weight)
+                    goal_min = lesser(goal_min, weight)
                     continue
-                other = component[target]
-                if other == number:
+                next_scc = component[target]
+                if next_scc == scc:
                     is_heavy = is_heavy or weight > 0
                     continue
-                any_most = max(any_most, weight + most[other])
-                if most_to_goal[other] >= 0:
-                    goal_most = max(goal_most, weight + most_to_goal[other])
-                    goal_least = lesser(goal_least, weight + least_to_goal[other])
-                if most_to_end[other] >= 0:
-                    end_most = max(end_most, weight + most_to_end[other])
-                    end_least = lesser(end_least, weight + least_to_end[other])
-        most_to_goal[number] = goal_most
-        most_to_end[number] = end_most
-        most[number] = any_most
-        least_to_goal[number] = goal_least
-        least_to_end[number] = end_least
-        heavy[number] = int(is_heavy)
-        found += int(is_heavy)
-    return found
+                any_max = max(any_max, weight + max_any[next_scc])
+                if max_to_goal[next_scc] >= 0:
+                    goal_max = max(goal_max, weight + max_to_goal[next_scc])
+                    goal_min = lesser(goal_min, weight + min_to_goal[next_scc])
+                if max_to_end[next_scc] >= 0:
+                    end_max = max(end_max, weight + max_to_end[next_scc])
+                    end_min = lesser(end_min, weight + min_to_end[next_scc])
+        max_to_goal[scc] = goal_max
+        max_to_end[scc] = end_max
+        max_any[scc] = any_max
+        min_to_goal[scc] = goal_min
+        min_to_end[scc] = end_min
+        heavy[scc] = int(is_heavy)
+        heavy_count += int(is_heavy)
+    return heavy_count
 
 
 @export
@@ -98,7 +99,7 @@ def leave_component(
     offsets: Longs,
     targets: Halves,
     weights: Halves,
-    weighed: int,
+    has_weights: int,
     goal: Bytes,
     component: Ints,
     members: Ints,
@@ -106,30 +107,31 @@ def leave_component(
     best: Longs,
     value: int,
     to_goal: int,
-    found: Longs,
+    edge_out: Longs,
 ) -> int:
-    """A state among ``members`` (so many) of a component from which the rest of ``value`` can be attained outside.
+    """Return a state among ``members`` from which a run can leave their SCC at a total cost of ``value``.
 
-    best: by component, the total that can be attained from there. to_goal: whether a run may go to a goal. The
-    transition out is put into ``found``: -1 where the run ends in that state.
+    best: the cost that is attainable from each SCC.
+    to_goal: whether the run may end in a goal.
+    edge_out: receives the leaving edge, or -1 if the run ends in the returned state.
     """
-    found[0] = -1
-    for place in range(size):
-        state = members[place]
+    edge_out[0] = -1
+    for i in range(size):
+        state = members[i]
         begin = offsets[state]
         end = offsets[state + 1]
         if begin == end and value == 0:
             return state
         for edge in range(begin, end):
             target = targets[edge]
-            rest = value - weight_of(weights, weighed, edge)
-            leads = False
+            rest = value - weight_of(weights, has_weights, edge)
+            is_exit = False
             if goal[target] != 0:
-                leads = to_goal != 0 and rest == 0
+                is_exit = to_goal != 0 and rest == 0
             elif component[target] != component[state]:
-                leads = rest >= 0 and best[component[target]] == rest
-            if leads:
-                found[0] = edge
+                is_exit = rest >= 0 and best[component[target]] == rest
+            if is_exit:
+                edge_out[0] = edge
                 return state
     return -1
 
@@ -139,18 +141,15 @@ def find_heavy_edge(
     offsets: Longs,
     targets: Halves,
     weights: Halves,
-    weighed: int,
+    has_weights: int,
     component: Ints,
     states: int,
     heavy: Bytes,
     depth: Ints,
-    found: Longs,
+    edge_out: Longs,
 ) -> int:
-    """The source, nearest by ``depth``, of a transition of positive weight inside of a heavy component.
-
-    The transition is put into ``found``.
-    """
-    found[0] = -1
+    """Return the source of least ``depth`` of a positive edge inside a heavy SCC. Store the edge in ``edge_out``."""
+    edge_out[0] = -1
     source = -1
     for state in range(states):
         if component[state] < 0 or heavy[component[state]] == 0:
@@ -158,9 +157,9 @@ def find_heavy_edge(
         if source >= 0 and depth[state] >= depth[source]:
             continue
         for edge in range(offsets[state], offsets[state + 1]):
-            if component[targets[edge]] == component[state] and weight_of(weights, weighed, edge) > 0:
+            if component[targets[edge]] == component[state] and weight_of(weights, has_weights, edge) > 0:
                 source = state
-                found[0] = edge
+                edge_out[0] = edge
                 break
     return source
 
@@ -170,96 +169,97 @@ def find_cheapest(
     offsets: Longs,
     targets: Halves,
     weights: Halves,
-    weighed: int,
+    has_weights: int,
     unit: int,
     step: int,
     goal: Bytes,
     initial: Longs,
     roots: int,
     distance: Longs,
-    before: Longs,
+    parent_edge: Longs,
     settled: Bytes,
     totals: Longs,
-    nodes: Longs,
+    vertices: Longs,
     nearest: Longs,
 ) -> int:
-    """The lightest way from the initial states (so many roots) to each state. How many states can be reached.
+    """Find the cheapest paths from the ``roots`` initial states. Return the number of states reached.
 
-    A transition costs ``unit`` for each unit of its weight, and ``step`` besides. distance, before: -1 at first; what
-    the way to a state costs, and the last transition on it. settled: 0 at first. totals, nodes: room for a number per
-    root and transition. nearest: the goal and the end that cost least.
+    An edge costs ``unit * weight + step``.
+
+    distance, parent_edge: outputs, initially -1. ``settled`` is initially 0. totals, vertices: the binary heap, with a
+    slot for each root and each edge.
+    nearest: receives the cheapest goal state and the cheapest terminal state.
     """
-    waiting = 0
+    heap_size = 0
     for k in range(roots):
         distance[initial[k]] = 0
-        waiting = push(totals, nodes, waiting, 0, initial[k])
+        heap_size = push(totals, vertices, heap_size, 0, initial[k])
     nearest[0] = -1
     nearest[1] = -1
     reached = 0
-    while waiting > 0:
+    while heap_size > 0:
         total = totals[0]
-        node = nodes[0]
-        waiting = drop_first(totals, nodes, waiting)
-        if settled[node] != 0:
+        vertex = vertices[0]
+        heap_size = drop_first(totals, vertices, heap_size)
+        if settled[vertex] != 0:
             continue
-        settled[node] = 1
+        settled[vertex] = 1
         reached += 1
-        if goal[node] != 0:
+        if goal[vertex] != 0:
             if nearest[0] < 0:
-                nearest[0] = node
+                nearest[0] = vertex
             continue
-        begin = offsets[node]
-        end = offsets[node + 1]
+        begin = offsets[vertex]
+        end = offsets[vertex + 1]
         if begin == end and nearest[1] < 0:
-            nearest[1] = node
+            nearest[1] = vertex
         for edge in range(begin, end):
             target = targets[edge]
-            longer = total + weight_of(weights, weighed, edge) * unit + step
-            if settled[target] == 0 and (distance[target] < 0 or longer < distance[target]):
-                distance[target] = longer
-                before[target] = edge
-                waiting = push(totals, nodes, waiting, longer, target)
+            candidate = total + weight_of(weights, has_weights, edge) * unit + step
+            if settled[target] == 0 and (distance[target] < 0 or candidate < distance[target]):
+                distance[target] = candidate
+                parent_edge[target] = edge
+                heap_size = push(totals, vertices, heap_size, candidate, target)
     return reached
 
 
 @inline
-def is_before(total: int, node: int, other: int, other_node: int) -> bool:
-    """Whether a total comes before another; where they are alike, the lesser node is first."""
-    return total < other or (total == other and node < other_node)
+def is_before(total: int, vertex: int, other_total: int, other_vertex: int) -> bool:
+    return total < other_total or (total == other_total and vertex < other_vertex)
 
 
 @kernel
-def push(totals: Longs, nodes: Longs, size: int, total: int, node: int) -> int:
-    """Put a total with its node into a heap of so many, the least one first. How many there are then."""
-    place = size
-    while place > 0:
-        parent = (place - 1) >> 1
-        if not is_before(total, node, totals[parent], nodes[parent]):
+def push(totals: Longs, vertices: Longs, size: int, total: int, vertex: int) -> int:
+    """Insert an entry into a min-heap, and return the new size."""
+    i = size
+    while i > 0:
+        parent = (i - 1) >> 1
+        if not is_before(total, vertex, totals[parent], vertices[parent]):
             break
-        totals[place] = totals[parent]
-        nodes[place] = nodes[parent]
-        place = parent
-    totals[place] = total
-    nodes[place] = node
+        totals[i] = totals[parent]
+        vertices[i] = vertices[parent]
+        i = parent
+    totals[i] = total
+    vertices[i] = vertex
     return size + 1
 
 
 @kernel
-def drop_first(totals: Longs, nodes: Longs, size: int) -> int:
-    """Take the first total out of a heap of so many. How many there are then."""
+def drop_first(totals: Longs, vertices: Longs, size: int) -> int:
+    """Remove the minimum of a min-heap, and return the new size."""
     last = size - 1
     total = totals[last]
-    node = nodes[last]
-    place = 0
-    while 2 * place + 1 < last:
-        child = 2 * place + 1
-        if child + 1 < last and is_before(totals[child + 1], nodes[child + 1], totals[child], nodes[child]):
+    vertex = vertices[last]
+    i = 0
+    while 2 * i + 1 < last:
+        child = 2 * i + 1
+        if child + 1 < last and is_before(totals[child + 1], vertices[child + 1], totals[child], vertices[child]):
             child += 1
-        if not is_before(totals[child], nodes[child], total, node):
+        if not is_before(totals[child], vertices[child], total, vertex):
             break
-        totals[place] = totals[child]
-        nodes[place] = nodes[child]
-        place = child
-    totals[place] = total
-    nodes[place] = node
+        totals[i] = totals[child]
+        vertices[i] = vertices[child]
+        i = child
+    totals[i] = total
+    vertices[i] = vertex
     return last

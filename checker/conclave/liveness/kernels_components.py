@@ -1,14 +1,11 @@
-"""Strongly connected components of a state graph, and which of them a fair run can stay in.
-
-Graphs are compressed sparse rows: ``offsets`` of 64 bits, ``targets`` and ``labels`` of 32.
-"""
+"""Kernels that find the SCCs of a graph in compressed sparse rows, and classify them by fairness."""
 
 from __future__ import annotations
 
 from conclave.native.kernels.kernel_language import Bytes, Halves, Ints, Longs, export
 
 DONE = (1 << 31) - 1
-"""In place of the number of a node whose component is known."""
+"""The low-link of a vertex that has been assigned to its SCC."""
 
 
 @export
@@ -27,16 +24,18 @@ def find_components(
     path_edge: Longs,
     path_visit: Ints,
 ) -> int:
-    """The components of what can be reached from some roots without leaving the region of each; how many there are.
+    """Find the SCCs that are reachable from ``roots`` within each root's region, and return their number.
 
-    region: by node, negative for those that do not exist. low: by node, 0 at first. component: by node, written for
-    those reached. order, bounds: component c is made of the nodes ``order[bounds[c]]`` up to ``order[bounds[c + 1]]``.
-    The others: room for a number for each node, and one more in ``bounds``.
+    This is R. Tarjan, *Depth-first search and linear graph algorithms* (SIAM J. Comput. 1(2), 1972), made iterative,
+    with one number per vertex as in D. Pearce, *A space-efficient algorithm for finding strongly connected components*
+    (IPL 116, 2016).
 
-    R. Tarjan, *Depth-first search and linear graph algorithms* (SIAM J. Comput. 1(2), 1972), iterative, with one number
-    per node (D. Pearce, *A space-efficient algorithm for finding strongly connected components*, IPL 116, 2016).
+    region: negative for the vertices to ignore.
+    low: the low-links, initially 0.
+    component, order, bounds: outputs, as in ``find_sccs``. ``bounds`` needs one extra slot. pending, path, path_edge,
+    path_visit: stacks with a slot for each vertex.
     """
-    waiting = 0
+    stack_size = 0
     finished = 0
     count = 0
     visits = 0
@@ -51,54 +50,54 @@ def find_components(
         path[0] = root
         path_edge[0] = offsets[root]
         path_visit[0] = visits
-        pending[waiting] = root
-        waiting += 1
+        pending[stack_size] = root
+        stack_size += 1
         depth = 1
         while depth > 0:
-            node = path[depth - 1]
+            vertex = path[depth - 1]
             edge = path_edge[depth - 1]
-            end = offsets[node + 1]
-            lowest = low[node]
+            end = offsets[vertex + 1]
+            lowest = low[vertex]
             descended = False
             while edge < end:
                 target = targets[edge]
                 edge += 1
-                seen = low[target]
-                if seen == 0:
-                    if region[target] == region[node]:
-                        low[node] = lowest
+                target_low = low[target]
+                if target_low == 0:
+                    if region[target] == region[vertex]:
+                        low[vertex] = lowest
                         path_edge[depth - 1] = edge
                         visits += 1
                         low[target] = visits
                         path[depth] = target
                         path_edge[depth] = offsets[target]
                         path_visit[depth] = visits
-                        pending[waiting] = target
-                        waiting += 1
+                        pending[stack_size] = target
+                        stack_size += 1
                         depth += 1
                         descended = True
                         break
                 else:
-                    lowest = min(lowest, seen)
+                    lowest = min(lowest, target_low)
             if descended:
                 continue
-            low[node] = lowest
+            low[vertex] = lowest
             depth -= 1
             if lowest == path_visit[depth]:
                 while True:
-                    waiting -= 1
-                    member = pending[waiting]
+                    stack_size -= 1
+                    member = pending[stack_size]
                     low[member] = DONE
                     component[member] = count
                     order[finished] = member
                     finished += 1
-                    if member == node:
+                    if member == vertex:
                         break
                 count += 1
                 bounds[count] = finished
             elif depth > 0:
-                above = path[depth - 1]
-                low[above] = min(low[above], lowest)
+                parent = path[depth - 1]
+                low[parent] = min(low[parent], lowest)
     return count
 
 
@@ -112,10 +111,10 @@ def judge_components(
     state_of: Ints,
     has_states: int,
     group_of_label: Ints,
-    known_labels: int,
+    label_count: int,
     weak: Bytes,
-    node_acceptance: Ints,
-    has_node_acceptance: int,
+    vertex_acceptance: Ints,
+    has_vertex_acceptance: int,
     edge_acceptance: Ints,
     has_edge_acceptance: int,
     required: int,
@@ -132,101 +131,105 @@ def judge_components(
     next_roots: Longs,
     fair: Ints,
     fair_sizes: Longs,
-    found: Longs,
+    counts: Longs,
 ) -> int:
-    """Tell fair, hopeless and undecided components apart: see ``emptiness.judge``; how many nodes the fair ones have.
+    """The kernel of ``classify_sccs``. Return the total number of vertices in fair SCCs.
 
-    enabled, enabled_at, taken: by group, 0, -1 and 0 at first. next_region: by node, -1 at first. found: how many next
-    roots and how many fair components there are.
+    enabled, enabled_at, taken: buffers indexed by group, initially 0, -1 and 0.
+    next_region: output indexed by vertex, initially -1.
+    counts: receives the number of next roots and the number of fair SCCs.
     """
     roots = 0
     members = 0
-    fairs = 0
+    fair_count = 0
     for c in range(count):
         first = bounds[c]
         last = bounds[c + 1]
         size = last - first
+        # A single vertex matters only if it stutters or has a self-loop.
         if size == 1:
-            node = order[first]
-            begin = offsets[node]
-            end = offsets[node + 1]
+            vertex = order[first]
+            begin = offsets[vertex]
+            end = offsets[vertex + 1]
             if begin == end:
-                met = 0
-                if has_node_acceptance != 0:
-                    met = node_acceptance[node]
-                if stutters != 0 and met & required == required:
-                    fair[members] = node
+                visited = 0
+                if has_vertex_acceptance != 0:
+                    visited = vertex_acceptance[vertex]
+                if stutters != 0 and visited & required == required:
+                    fair[members] = vertex
                     members += 1
-                    fair_sizes[fairs] = 1
-                    fairs += 1
+                    fair_sizes[fair_count] = 1
+                    fair_count += 1
                 continue
-            loops = False
+            has_self_loop = False
             for edge in range(begin, end):
-                if targets[edge] == node:
-                    loops = True
-            if not loops:
+                if targets[edge] == vertex:
+                    has_self_loop = True
+            if not has_self_loop:
                 continue
+        # Collect the acceptance sets visited, the groups taken, and how many vertices enable each group.
         accepted = 0
-        touches = 0
-        for place in range(first, last):
-            node = order[place]
-            if has_node_acceptance != 0:
-                accepted |= node_acceptance[node]
-            for edge in range(offsets[node], offsets[node + 1]):
+        touched_count = 0
+        for i in range(first, last):
+            vertex = order[i]
+            if has_vertex_acceptance != 0:
+                accepted |= vertex_acceptance[vertex]
+            for edge in range(offsets[vertex], offsets[vertex + 1]):
                 if component[targets[edge]] == c:
                     if has_edge_acceptance != 0:
                         accepted |= edge_acceptance[edge]
-                    if labels[edge] < known_labels:
+                    if labels[edge] < label_count:
                         group = group_of_label[labels[edge]]
                         if group >= 0:
                             taken[group] = 1
-            state = node
+            state = vertex
             if has_states != 0:
-                state = state_of[node]
+                state = state_of[vertex]
             for edge in range(state_offsets[state], state_offsets[state + 1]):
                 group = group_of_label[state_labels[edge]]
-                if group >= 0 and enabled_at[group] != node:
-                    enabled_at[group] = node
+                if group >= 0 and enabled_at[group] != vertex:
+                    enabled_at[group] = vertex
                     if enabled[group] == 0:
-                        touched[touches] = group
-                        touches += 1
+                        touched[touched_count] = group
+                        touched_count += 1
                     enabled[group] += 1
-        hopeless = accepted & required != required
-        refine = False
-        for k in range(touches):
+        is_unfair = accepted & required != required
+        must_refine = False
+        for k in range(touched_count):
             group = touched[k]
             if taken[group] == 0:
                 if weak[group] == 0:
-                    refine = True
+                    must_refine = True
                 elif enabled[group] == size:
-                    hopeless = True
-        if not hopeless and not refine:
-            for place in range(first, last):
-                fair[members] = order[place]
+                    is_unfair = True
+        if not is_unfair and not must_refine:
+            for i in range(first, last):
+                fair[members] = order[i]
                 members += 1
-            fair_sizes[fairs] = size
-            fairs += 1
-        elif not hopeless:
-            for place in range(first, last):
-                node = order[place]
-                state = node
+            fair_sizes[fair_count] = size
+            fair_count += 1
+        # Streett refinement: keep only the vertices that enable no starved, strongly fair group.
+        elif not is_unfair:
+            for i in range(first, last):
+                vertex = order[i]
+                state = vertex
                 if has_states != 0:
-                    state = state_of[node]
-                stays = True
+                    state = state_of[vertex]
+                is_kept = True
                 for edge in range(state_offsets[state], state_offsets[state + 1]):
                     group = group_of_label[state_labels[edge]]
                     if group >= 0 and weak[group] == 0 and taken[group] == 0:
-                        stays = False
+                        is_kept = False
                         break
-                if stays:
-                    next_region[node] = c
-                    next_roots[roots] = node
+                if is_kept:
+                    next_region[vertex] = c
+                    next_roots[roots] = vertex
                     roots += 1
-        for k in range(touches):
+        for k in range(touched_count):
             group = touched[k]
             enabled[group] = 0
             enabled_at[group] = -1
             taken[group] = 0
-    found[0] = roots
-    found[1] = fairs
+    counts[0] = roots
+    counts[1] = fair_count
     return members

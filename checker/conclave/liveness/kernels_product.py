@@ -1,9 +1,11 @@
-"""The product of a state graph with an automaton: its nodes by number, then its edges.
+"""Kernels that build the product of a state graph with a Büchi automaton: first its vertices, then its edges.
 
-Graphs are compressed sparse rows with ``offsets`` of 64 bits, ``targets`` and ``labels`` of 32. A node is a state of
-the graph with a state of the automaton. moments, steps: by state and by label, the bit set of atoms that hold.
-on_steps: the atoms that are about labels. first: where the transitions of a state of the automaton begin; each reads
-the moments that have exactly the bits of ``want`` among those of ``care``, and leads to the state in ``goes_to``.
+A vertex pairs a state of the graph with a state of the automaton. Common parameters:
+
+state_atoms, label_atoms: the bit set of true atoms for each state and each label.
+step_mask: the bit set of the atoms that describe labels.
+first: the index of the first transition of each automaton state.
+want, care, successor: a transition is enabled if ``atoms & care == want``, and leads to ``successor``.
 """
 
 from __future__ import annotations
@@ -11,18 +13,18 @@ from __future__ import annotations
 from conclave.native.kernels.kernel_language import Halves, Ints, Longs, export, inline
 
 PER_NODE, PER_EDGE = 96, 12
-"""Bytes that a product and the search for components in it take."""
+"""Memory for the product, including the SCC search on it."""
 
 ALL_NUMBERED, FULL, NO_ROOM = 0, 1, 2
 
 AT, NODES, EDGES = 0, 1, 2
-"""Places in what is kept of the progress: the next node to be looked at, and how many nodes and edges are known."""
+"""Indices into ``progress``: the next vertex to expand, and the numbers of vertices and edges so far."""
 
 
 @inline
-def reads(moment: int, want: int, care: int, on_steps: int) -> bool:
-    """Whether a transition of the automaton can read a moment, as far as that does not depend on the step."""
-    return (moment & care & ~on_steps) == (want & ~on_steps)
+def reads(atoms: int, want: int, care: int, step_mask: int) -> bool:
+    """Return whether a state satisfies the part of a guard that does not depend on the step."""
+    return (atoms & care & ~step_mask) == (want & ~step_mask)
 
 
 @export
@@ -31,65 +33,67 @@ def number_nodes(
     states: int,
     targets: Halves,
     labels: Halves,
-    moments: Longs,
-    steps: Longs,
-    on_steps: int,
+    state_atoms: Longs,
+    label_atoms: Longs,
+    step_mask: int,
     first: Longs,
     want: Longs,
     care: Longs,
-    goes_to: Ints,
-    node_of: Ints,
+    successor: Ints,
+    vertex_of: Ints,
     state_of: Ints,
     automaton_of: Ints,
-    room: int,
-    left: int,
+    capacity: int,
+    free_memory: int,
     progress: Longs,
 ) -> int:
-    """Number all nodes that can be reached from those known, and count their edges.
+    """Number the reachable vertices breadth first and count their edges, resuming from ``progress``.
 
-    node_of: the number of a node, plus one, at state of the automaton * states + state; 0 where it has none yet.
-    state_of, automaton_of: what each node is, with room for so many. progress: where to go on. ``FULL`` if that room
-    does not suffice, ``NO_ROOM`` if the product takes more than ``left`` bytes, else ``ALL_NUMBERED``.
+    Return ``FULL`` if ``capacity`` is exhausted, ``OUT_OF_MEMORY`` if the product exceeds ``free_memory`` bytes, and
+    otherwise ``ALL_NUMBERED``.
+
+    vertex_of: at ``automaton state * states + state``, the vertex number plus one, or 0 if there is none yet.
+    state_of, automaton_of: the two halves of each vertex, with ``capacity`` slots.
     """
-    node = progress[AT]
-    nodes = progress[NODES]
+    vertex = progress[AT]
+    vertices = progress[NODES]
     edges = progress[EDGES]
-    while node < nodes:
-        state = state_of[node]
-        owed = automaton_of[node]
+    while vertex < vertices:
+        state = state_of[vertex]
+        buchi_state = automaton_of[vertex]
         begin = offsets[state]
         end = offsets[state + 1]
-        for move in range(first[owed], first[owed + 1]):
-            if not reads(moments[state], want[move], care[move], on_steps):
+        for transition in range(first[buchi_state], first[buchi_state + 1]):
+            if not reads(state_atoms[state], want[transition], care[transition], step_mask):
                 continue
-            wanted = want[move] & on_steps
-            if begin == end and wanted != 0:
+            step_want = want[transition] & step_mask
+            if begin == end and step_want != 0:
                 continue
-            base = goes_to[move] * states
-            by_step = (care[move] & on_steps) != 0
+            base = successor[transition] * states
+            tests_step = (care[transition] & step_mask) != 0
             for edge in range(begin, max(end, begin + 1)):
                 target = state
                 if begin < end:
-                    if by_step and (steps[labels[edge]] & care[move]) != wanted:
+                    if tests_step and (label_atoms[labels[edge]] & care[transition]) != step_want:
                         continue
                     target = targets[edge]
                 edges += 1
-                if node_of[base + target] == 0:
-                    if nodes == room:
-                        # the edges of this node are counted anew from its first one; its targets stay known
-                        progress[AT] = node
-                        progress[NODES] = nodes
+                if vertex_of[base + target] == 0:
+                    if vertices == capacity:
+                        # On resumption, this vertex's edges are recounted; its targets keep their numbers.
+                        progress[AT] = vertex
+                        progress[NODES] = vertices
                         return FULL
-                    state_of[nodes] = target
-                    automaton_of[nodes] = goes_to[move]
-                    nodes += 1
-                    node_of[base + target] = nodes
-        node += 1
+                    state_of[vertices] = target
+                    automaton_of[vertices] = successor[transition]
+                    vertices += 1
+                    vertex_of[base + target] = vertices
+        vertex += 1
         progress[EDGES] = edges
-        if node < nodes and nodes * PER_NODE + edges * PER_EDGE > left:
-            progress[NODES] = nodes
+        if vertex < vertices and vertices * PER_NODE + edges * PER_EDGE > free_memory:
+            progress[NODES] = vertices
             return NO_ROOM
-    progress[NODES] = nodes
+    progress[NODES] = vertices
     return ALL_NUMBERED
 
 
@@ -99,55 +103,55 @@ def write_edges(
     states: int,
     targets: Halves,
     labels: Halves,
-    moments: Longs,
-    steps: Longs,
-    on_steps: int,
+    state_atoms: Longs,
+    label_atoms: Longs,
+    step_mask: int,
     first: Longs,
     want: Longs,
     care: Longs,
-    goes_to: Ints,
+    successor: Ints,
     accepts: Ints,
     no_step: int,
-    node_of: Ints,
+    vertex_of: Ints,
     state_of: Ints,
     automaton_of: Ints,
-    nodes: int,
-    inner_offsets: Longs,
-    inner_targets: Halves,
-    inner_labels: Halves,
-    inner_accepts: Ints,
+    vertices: int,
+    out_offsets: Longs,
+    out_targets: Halves,
+    out_labels: Halves,
+    out_accepts: Ints,
 ) -> int:
-    """Write the edges of all nodes, which have their numbers. How many edges there are.
+    """Write the edges of the numbered vertices, and return their count.
 
-    accepts: by transition of the automaton, the acceptance sets that its edges belong to. no_step: the label of
-    stuttering in a terminal state.
+    accepts: the acceptance sets of each automaton transition.
+    no_step: the label of stuttering in a terminal state.
     """
-    inner_offsets[0] = 0
+    out_offsets[0] = 0
     edges = 0
-    for node in range(nodes):
-        state = state_of[node]
-        owed = automaton_of[node]
+    for vertex in range(vertices):
+        state = state_of[vertex]
+        buchi_state = automaton_of[vertex]
         begin = offsets[state]
         end = offsets[state + 1]
-        for move in range(first[owed], first[owed + 1]):
-            if not reads(moments[state], want[move], care[move], on_steps):
+        for transition in range(first[buchi_state], first[buchi_state + 1]):
+            if not reads(state_atoms[state], want[transition], care[transition], step_mask):
                 continue
-            wanted = want[move] & on_steps
-            if begin == end and wanted != 0:
+            step_want = want[transition] & step_mask
+            if begin == end and step_want != 0:
                 continue
-            base = goes_to[move] * states
-            by_step = (care[move] & on_steps) != 0
+            base = successor[transition] * states
+            tests_step = (care[transition] & step_mask) != 0
             for edge in range(begin, max(end, begin + 1)):
                 target = state
                 label = no_step
                 if begin < end:
                     label = labels[edge]
-                    if by_step and (steps[label] & care[move]) != wanted:
+                    if tests_step and (label_atoms[label] & care[transition]) != step_want:
                         continue
                     target = targets[edge]
-                inner_targets[edges] = node_of[base + target] - 1
-                inner_labels[edges] = label
-                inner_accepts[edges] = accepts[move]
+                out_targets[edges] = vertex_of[base + target] - 1
+                out_labels[edges] = label
+                out_accepts[edges] = accepts[transition]
                 edges += 1
-        inner_offsets[node + 1] = edges
+        out_offsets[vertex + 1] = edges
     return edges

@@ -1,7 +1,4 @@
-"""What the temporal engine asks of every state graph: where nothing is owed, where cycles are; other forms of it.
-
-Graphs are compressed sparse rows: ``offsets`` of 64 bits, ``targets`` and ``labels`` of 32.
-"""
+"""Kernels that scan, trim, transpose and extend a graph in compressed sparse rows."""
 
 from __future__ import annotations
 
@@ -11,93 +8,97 @@ SETTLED = 255
 
 
 @export
-def find_idle_states(offsets: Longs, labels: Halves, groups: Ints, states: int, found: Longs, room: int) -> int:
-    """How many states have transitions of which none has a fairness group; the numbers of so many of them.
+def find_idle_states(offsets: Longs, labels: Halves, groups: Ints, states: int, idle: Longs, capacity: int) -> int:
+    """Count the non-terminal states that enable no fairness group, and store up to ``capacity`` of them in ``idle``.
 
-    groups: by label, negative for none.
+    groups: the group of each label, or a negative number.
     """
     count = 0
     edge = 0
     for state in range(states):
         end = offsets[state + 1]
-        owed = edge == end
+        is_excluded = edge == end
         while edge < end:
             if groups[labels[edge]] >= 0:
-                owed = True
+                is_excluded = True
                 break
             edge += 1
         edge = end
-        if not owed:
-            if count < room:
-                found[count] = state
+        if not is_excluded:
+            if count < capacity:
+                idle[count] = state
             count += 1
     return count
 
 
 @export
-def peel(offsets: Longs, targets: Halves, region: Ints, nodes: int, before: Bytes, queue: Ints) -> int:
-    """Take nodes of a region away to which nothing in it leads, one after the other; how many are left, -1 if unknown.
+def peel(offsets: Longs, targets: Halves, region: Ints, vertices: int, in_degree: Bytes, queue: Ints) -> int:
+    """Repeatedly remove the vertices of in-degree 0. Return how many remain, or -1 if an in-degree overflows.
 
-    Those left are on cycles, or behind them. region: by node, negative for those outside. before: by node, 0 at first;
-    in the end it is 0 or ``SETTLED`` for those taken away. queue: room for a number for each node. That is quicker than
-    a search for components (A. B. Kahn, *Topological sorting of large networks*, CACM 5(11), 1962).
+    The remaining vertices are those that a cycle can reach. This is faster than an SCC search (A. B. Kahn, *Topological
+    sorting of large networks*, CACM 5(11), 1962).
+
+    region: negative for the vertices to ignore.
+    in_degree: initially 0; afterwards 0 or ``SETTLED`` for the removed vertices.
+    queue: a buffer with a slot for each vertex.
     """
-    left = 0
-    for node in range(nodes):
-        if region[node] >= 0:
-            left += 1
-            for edge in range(offsets[node], offsets[node + 1]):
-                count = before[targets[edge]] + 1
+    remaining = 0
+    for vertex in range(vertices):
+        if region[vertex] >= 0:
+            remaining += 1
+            for edge in range(offsets[vertex], offsets[vertex + 1]):
+                count = in_degree[targets[edge]] + 1
                 if count == SETTLED:
-                    return -1  # so many edges to one node are not counted
-                before[targets[edge]] = count
-    # in rounds over all nodes, which read memory in order, as long as a round settles many
-    many = True
-    while many:
-        now = 0
-        for node in range(nodes):
-            if before[node] == 0 and region[node] >= 0:
-                before[node] = SETTLED
-                now += 1
-                for edge in range(offsets[node], offsets[node + 1]):
-                    before[targets[edge]] -= 1
-        left -= now
-        many = now * 32 > nodes
+                    return -1  # the in-degree does not fit into a byte
+                in_degree[targets[edge]] = count
+    # Sweeps read memory sequentially, so they beat the queue as long as each removes many vertices.
+    is_productive = True
+    while is_productive:
+        removed = 0
+        for vertex in range(vertices):
+            if in_degree[vertex] == 0 and region[vertex] >= 0:
+                in_degree[vertex] = SETTLED
+                removed += 1
+                for edge in range(offsets[vertex], offsets[vertex + 1]):
+                    in_degree[targets[edge]] -= 1
+        remaining -= removed
+        is_productive = removed * 32 > vertices
     tail = 0
-    for node in range(nodes):
-        if before[node] == 0 and region[node] >= 0:
-            queue[tail] = node
+    for vertex in range(vertices):
+        if in_degree[vertex] == 0 and region[vertex] >= 0:
+            queue[tail] = vertex
             tail += 1
     head = 0
     while head < tail:
-        node = queue[head]
+        vertex = queue[head]
         head += 1
-        for edge in range(offsets[node], offsets[node + 1]):
+        for edge in range(offsets[vertex], offsets[vertex + 1]):
             target = targets[edge]
-            before[target] -= 1
-            if before[target] == 0 and region[target] >= 0:
+            in_degree[target] -= 1
+            if in_degree[target] == 0 and region[target] >= 0:
                 queue[tail] = target
                 tail += 1
-    return left - tail
+    return remaining - tail
 
 
 @export
-def reverse_edges(offsets: Longs, targets: Halves, states: int, reverse: Longs, sources: Halves, free: Longs) -> int:
-    """Reverse all transitions; ``reverse`` (one more than states, 0 at first) are the offsets. How many there are.
+def reverse_edges(offsets: Longs, targets: Halves, states: int, reverse: Longs, sources: Halves, cursor: Longs) -> int:
+    """Transpose the graph by counting sort, and return the number of edges.
 
-    free: room for a number for each state.
+    reverse: receives the offsets; ``states + 1`` entries, initially 0.
+    cursor: a buffer with a slot for each state.
     """
     transitions = offsets[states]
     for edge in range(transitions):
         reverse[targets[edge] + 1] += 1
     for state in range(states):
-        free[state] = reverse[state]
+        cursor[state] = reverse[state]
         reverse[state + 1] += reverse[state]
     for state in range(states):
         for edge in range(offsets[state], offsets[state + 1]):
             target = targets[edge]
-            sources[free[target]] = state
-            free[target] += 1
+            sources[cursor[target]] = state
+            cursor[target] += 1
     return transitions
 
 
@@ -107,34 +108,33 @@ def insert_edges(
     states: int,
     targets: Halves,
     labels: Halves,
-    where: Longs,
-    places: int,
-    goes_to: Halves,
+    sources: Longs,
+    count: int,
+    new_targets: Halves,
     label: int,
-    more_states: int,
-    more_offsets: Longs,
-    more_targets: Halves,
-    more_labels: Halves,
+    out_states: int,
+    out_offsets: Longs,
+    out_targets: Halves,
+    out_labels: Halves,
 ) -> int:
-    """Copy a graph with one transition more, the last, in each state of ``where`` (so many, ascending).
+    """Copy a graph, appending an edge to each of the ``count`` ascending ``sources``. Return the number of edges.
 
-    goes_to: where these lead to. more_states: states of the copy, of which the last ones have no transitions. How many
-    transitions the copy has.
+    The copy has ``out_states`` states, of which the additional ones are terminal.
     """
-    more_offsets[0] = 0
+    out_offsets[0] = 0
     total = 0
-    place = 0
+    i = 0
     for state in range(states):
         for edge in range(offsets[state], offsets[state + 1]):
-            more_targets[total] = targets[edge]
-            more_labels[total] = labels[edge]
+            out_targets[total] = targets[edge]
+            out_labels[total] = labels[edge]
             total += 1
-        if place < places and where[place] == state:
-            more_targets[total] = goes_to[place]
-            more_labels[total] = label
+        if i < count and sources[i] == state:
+            out_targets[total] = new_targets[i]
+            out_labels[total] = label
             total += 1
-            place += 1
-        more_offsets[state + 1] = total
-    for state in range(states, more_states):
-        more_offsets[state + 1] = total
+            i += 1
+        out_offsets[state + 1] = total
+    for state in range(states, out_states):
+        out_offsets[state + 1] = total
     return total

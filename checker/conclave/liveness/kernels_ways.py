@@ -1,7 +1,4 @@
-"""Ways through a state graph: shortest ones, and who has any that never end.
-
-Graphs are compressed sparse rows: ``offsets`` of 64 bits, ``targets``, ``sources`` and ``labels`` of 32.
-"""
+"""Kernels for shortest paths and CTL fixpoints on a graph in compressed sparse rows."""
 
 from __future__ import annotations
 
@@ -20,23 +17,24 @@ def search_breadth_first(
     parent: Ints,
     queue: Ints,
 ) -> int:
-    """Depth and parent of every node that can be reached from ``sources`` inside of the region of each; how many.
+    """Search from ``count`` sources, each within its region. Return the number of vertices reached.
 
-    start: the depth that each of the sources, ``count`` of them, begins with; it does not decrease. depth: by node, -1
-    at first. parent, queue: room for a number for each node; a source has the parent -1.
+    start: the initial depth of each source, in ascending order.
+    depth: output, initially -1.
+    parent: output; -1 for a source.
     """
     head = 0
     tail = 0
-    taken = 0
+    started = 0
     level = 0
-    while head < tail or taken < count:
+    while head < tail or started < count:
         if head == tail:
-            level = start[taken]
-        while taken < count:
-            if start[taken] > level:
+            level = start[started]
+        while started < count:
+            if start[started] > level:
                 break
-            source = sources[taken]
-            taken += 1
+            source = sources[started]
+            started += 1
             if depth[source] < 0 and region[source] >= 0:
                 depth[source] = level
                 parent[source] = -1
@@ -44,14 +42,14 @@ def search_breadth_first(
                 tail += 1
         end = tail
         while head < end:
-            node = queue[head]
+            vertex = queue[head]
             head += 1
-            own = region[node]
-            for edge in range(offsets[node], offsets[node + 1]):
+            source_region = region[vertex]
+            for edge in range(offsets[vertex], offsets[vertex + 1]):
                 target = targets[edge]
-                if depth[target] < 0 and region[target] == own:
+                if depth[target] < 0 and region[target] == source_region:
                     depth[target] = level + 1
-                    parent[target] = node
+                    parent[target] = vertex
                     queue[tail] = target
                     tail += 1
         level += 1
@@ -59,47 +57,44 @@ def search_breadth_first(
 
 
 @export
-def mark_before(offsets: Longs, targets: Halves, states: int, goal: Bytes, found: Bytes) -> int:
-    """Mark the states with a next state in ``goal``; a terminal one is its own. found: 0 at first."""
+def mark_before(offsets: Longs, targets: Halves, states: int, goal: Bytes, marked: Bytes) -> int:
+    """Mark the states with a successor in ``goal``, in a zeroed array. A terminal state is its own successor."""
     for state in range(states):
         begin = offsets[state]
         end = offsets[state + 1]
         if begin == end:
-            found[state] = goal[state]
+            marked[state] = goal[state]
         for edge in range(begin, end):
             if goal[targets[edge]] != 0:
-                found[state] = 1
+                marked[state] = 1
                 break
     return states
 
 
 @export
-def spread_backward(offsets: Longs, targets: Halves, states: int, through: Bytes, found: Bytes) -> int:
-    """Mark states in ``through`` that lead to marked ones, in one pass from the last state to the first; how many.
+def spread_backward(offsets: Longs, targets: Halves, states: int, through: Bytes, marked: Bytes) -> int:
+    """Mark the states in ``through`` that have a marked successor, last state first. Return how many are new.
 
-    That finds all but those that lead there through a lower number only, which in the order of a search are few.
+    One sweep misses only the paths that use an edge to a lower number, which are rare in breadth-first order.
     """
     count = 0
     for k in range(states):
         state = states - 1 - k
-        if found[state] == 0 and through[state] != 0:
+        if marked[state] == 0 and through[state] != 0:
             for edge in range(offsets[state], offsets[state + 1]):
-                if found[targets[edge]] != 0:
-                    found[state] = 1
+                if marked[targets[edge]] != 0:
+                    marked[state] = 1
                     count += 1
                     break
     return count
 
 
 @export
-def search_backward(offsets: Longs, sources: Halves, through: Bytes, found: Bytes, queue: Ints, states: int) -> int:
-    """Mark all states that lead to marked ones through states in ``through``; the transitions are reversed.
-
-    queue: room for a number for each state. How many are marked in the end.
-    """
+def search_backward(offsets: Longs, sources: Halves, through: Bytes, marked: Bytes, queue: Ints, states: int) -> int:
+    """Mark all states that reach a marked one via ``through``, given the transposed graph. Return the total marked."""
     tail = 0
     for state in range(states):
-        if found[state] != 0:
+        if marked[state] != 0:
             queue[tail] = state
             tail += 1
     head = 0
@@ -108,8 +103,8 @@ def search_backward(offsets: Longs, sources: Halves, through: Bytes, found: Byte
         head += 1
         for edge in range(offsets[state], offsets[state + 1]):
             source = sources[edge]
-            if found[source] == 0 and through[source] != 0:
-                found[source] = 1
+            if marked[source] == 0 and through[source] != 0:
+                marked[source] = 1
                 queue[tail] = source
                 tail += 1
     return tail
@@ -123,12 +118,12 @@ def keep_who_can_stay(
     reverse_offsets: Longs,
     reverse_sources: Halves,
     kept: Bytes,
-    ways: Ints,
+    out_degree: Ints,
     queue: Ints,
 ) -> int:
-    """Of marked states, keep those from which some run stays in marked ones for ever; how many are taken away.
+    """Unmark the states that have no infinite run within ``kept``, and return their number.
 
-    ways: by state, 0 at first: the edges to states that are kept. queue: room for a number for each state.
+    out_degree: initially 0; counts each state's edges to kept states.
     """
     tail = 0
     for state in range(states):
@@ -138,9 +133,9 @@ def keep_who_can_stay(
             count = int(begin == end)
             for edge in range(begin, end):
                 count += kept[targets[edge]]
-            ways[state] = count
+            out_degree[state] = count
     for state in range(states):
-        if kept[state] != 0 and ways[state] == 0:
+        if kept[state] != 0 and out_degree[state] == 0:
             kept[state] = 0
             queue[tail] = state
             tail += 1
@@ -151,8 +146,8 @@ def keep_who_can_stay(
         for edge in range(reverse_offsets[state], reverse_offsets[state + 1]):
             source = reverse_sources[edge]
             if kept[source] != 0:
-                ways[source] -= 1
-                if ways[source] == 0:
+                out_degree[source] -= 1
+                if out_degree[source] == 0:
                     kept[source] = 0
                     queue[tail] = source
                     tail += 1
@@ -166,23 +161,23 @@ def copy_inner_edges(
     labels: Halves,
     acceptance: Ints,
     has_acceptance: int,
-    nodes: Ints,
+    vertices: Ints,
     count: int,
     local: Ints,
-    inner: Longs,
+    inner_offsets: Longs,
     inner_targets: Halves,
     inner_labels: Halves,
     inner_acceptance: Ints,
 ) -> int:
-    """Copy the edges between some nodes, so many: with targets in local numbers, labels and acceptance; how many.
+    """Copy the subgraph induced by ``count`` vertices, and return its number of edges.
 
-    local: by node, its local number, negative for all others.
+    local: the number of each vertex in the subgraph, or a negative number.
     """
     total = 0
-    inner[0] = 0
-    for place in range(count):
-        node = nodes[place]
-        for edge in range(offsets[node], offsets[node + 1]):
+    inner_offsets[0] = 0
+    for i in range(count):
+        vertex = vertices[i]
+        for edge in range(offsets[vertex], offsets[vertex + 1]):
             target = local[targets[edge]]
             if target >= 0:
                 inner_targets[total] = target
@@ -190,7 +185,7 @@ def copy_inner_edges(
                 if has_acceptance != 0:
                     inner_acceptance[total] = acceptance[edge]
                 total += 1
-        inner[place + 1] = total
+        inner_offsets[i + 1] = total
     return total
 
 
@@ -199,73 +194,73 @@ def walk_to_nearest(
     offsets: Longs,
     targets: Halves,
     labels: Halves,
-    node_acceptance: Ints,
-    has_node_acceptance: int,
+    vertex_acceptance: Ints,
+    has_vertex_acceptance: int,
     edge_acceptance: Ints,
     has_edge_acceptance: int,
     states: Ints,
     state_offsets: Longs,
     state_labels: Halves,
     group_of_label: Ints,
-    known_labels: int,
+    label_count: int,
     start: int,
     goal: int,
     acceptance: int,
     take: Bytes,
     disable: Bytes,
     groups: int,
-    here: Longs,
-    arrived: Longs,
-    before: Ints,
+    enabled_at: Longs,
+    parent_edge: Longs,
+    parent: Ints,
     queue: Ints,
     walk: Longs,
 ) -> int:
-    """Write the edges of a shortest walk that meets something wanted, the last one first; how many. See ``nearest``.
+    """The kernel of ``shortest_walk``. Store the edges in ``walk``, last one first, and return their number.
 
-    here: by group, -1 at first. walk: room for a number for each node and one more.
+    enabled_at: a buffer indexed by group, initially -1.
     """
-    check = False
+    seeks_disabled = False
     for group in range(groups):
-        check = check or disable[group] != 0
+        seeks_disabled = seeks_disabled or disable[group] != 0
     queue[0] = start
     tail = 1
     head = 0
     last = -1
     origin = -1
     while head < tail and last < 0:
-        node = queue[head]
+        vertex = queue[head]
         head += 1
-        for edge in range(offsets[node], offsets[node + 1]):
+        for edge in range(offsets[vertex], offsets[vertex + 1]):
             target = targets[edge]
             is_new = target != start
             if is_new:
-                is_new = arrived[target] < 0
-            wanted = target == goal
+                is_new = parent_edge[target] < 0
+            is_goal = target == goal
             if has_edge_acceptance != 0:
-                wanted = wanted or edge_acceptance[edge] & acceptance != 0
-            if labels[edge] < known_labels:
+                is_goal = is_goal or edge_acceptance[edge] & acceptance != 0
+            if labels[edge] < label_count:
                 group = group_of_label[labels[edge]]
                 if group >= 0:
-                    wanted = wanted or take[group] != 0
-            if not wanted and is_new:
-                if has_node_acceptance != 0:
-                    wanted = node_acceptance[target] & acceptance != 0
-                if check and not wanted:
+                    is_goal = is_goal or take[group] != 0
+            if not is_goal and is_new:
+                if has_vertex_acceptance != 0:
+                    is_goal = vertex_acceptance[target] & acceptance != 0
+                if seeks_disabled and not is_goal:
                     state = states[target]
-                    for other in range(state_offsets[state], state_offsets[state + 1]):
-                        group = group_of_label[state_labels[other]]
+                    for state_edge in range(state_offsets[state], state_offsets[state + 1]):
+                        group = group_of_label[state_labels[state_edge]]
                         if group >= 0:
-                            here[group] = target
+                            enabled_at[group] = target
                     for group in range(groups):
-                        if disable[group] != 0 and here[group] != target:
-                            wanted = True
-            if wanted:
+                        if disable[group] != 0 and enabled_at[group] != target:
+                            is_goal = True
+            if is_goal:
                 last = edge
-                origin = node
+                origin = vertex
                 break
             if is_new:
-                arrived[target] = edge
-                before[target] = node
+                parent_edge[target] = edge
+                parent[target] = vertex
                 queue[tail] = target
                 tail += 1
     length = 0
@@ -273,9 +268,9 @@ def walk_to_nearest(
         walk[0] = last
         length = 1
         while origin != start:
-            walk[length] = arrived[origin]
+            walk[length] = parent_edge[origin]
             length += 1
-            origin = before[origin]
-    for place in range(tail):
-        arrived[queue[place]] = -1
+            origin = parent[origin]
+    for i in range(tail):
+        parent_edge[queue[i]] = -1
     return length

@@ -1,4 +1,4 @@
-"""What the numbers of steps in a state graph stand for: fairness groups, and names."""
+"""Maps the transition labels of a state graph to rules, fairness groups and step names."""
 
 from __future__ import annotations
 
@@ -26,24 +26,24 @@ from conclave.liveness.way_out import Place
 from conclave.runs.horizon import HORIZONS
 
 FEW = 1 << 22
-"""Up to so many labels, those of the system are used as they are."""
+"""A system with more labels is renumbered densely."""
 
 
 HANDFUL = 4096
-"""Up to so many labels, all count as occurring, if each stands for a step: to look which do would take longer than to
-do a little for nothing. Where a label tells a message, some tell none that there is."""
+"""Up to this number, all labels are assumed to occur, which is cheaper than scanning the graph. This does not apply if
+labels encode messages, since some codes are invalid.
+"""
 
 
 class Labels:
     """The labels of a state graph.
 
-    Fairness is owed to each instance of a rule that is not a fault: a rule with values for those of its parameters that
-    are chosen, not drawn. For a rule on messages an instance is a link and a message. On a FIFO link it makes no
-    difference for weak fairness to take the link alone, if what is at its head stays there until it is taken. A rule
-    may join instances to larger groups: see ``Rule.group``.
+    Each instance of a fair rule is a fairness group. An instance fixes the rule's parameters, except those chosen at
+    random; for a delivery, it is a link and a message. Under weak fairness, a FIFO link alone suffices if its head
+    stays in place until it is delivered. ``Rule.group`` can merge instances into larger groups.
 
-    of_transitions: the label of every transition. They are those of the system, or, where these are too many, or the
-    message matters that they do not tell, numbers from 0.
+    ``of_transitions`` holds the label of each transition. These are the system's labels, unless there are too many or
+    they lack a message that matters; then they are renumbered from 0 and ``dense`` is set.
     """
 
     def __init__(
@@ -53,9 +53,11 @@ class Labels:
         messages: NDArray[np.uint32] | None = None,
         beyond: Sequence[Place] = (),
     ) -> None:
-        """used: the system's label of every transition. messages: a number for what each delivers, if that matters.
+        """Index the labels that occur in a graph.
 
-        beyond: further steps, which lead out of the model; their labels come after all others, from ``steps`` on.
+        used: the system's label of each transition.
+        messages: the code of the message that each transition delivers, if fairness depends on it.
+        beyond: the steps that a bound cuts off. Their labels come last, starting at ``self.steps``.
         """
         self.system = system
         self._span = 1 if messages is None else int(messages.max(initial=0)) + 1
@@ -64,8 +66,8 @@ class Labels:
             self._keys, self.of_transitions = _numbered(used, messages, system.labels, self._span)
             self.count = self._keys.size
         else:
-            every = system.labels <= HANDFUL and all(block.count == 1 for block in system.blocks)
-            self._keys = np.arange(system.labels) if every else _seen(used, system.labels)
+            assume_all = system.labels <= HANDFUL and all(block.count == 1 for block in system.blocks)
+            self._keys = np.arange(system.labels) if assume_all else _seen(used, system.labels)
             self.of_transitions = used
             self.count = system.labels
         self.steps, self._beyond = self.count, beyond
@@ -74,20 +76,20 @@ class Labels:
         self._block: NDArray[np.int64] = np.searchsorted(firsts, self._keys // self._span, side="right") - 1
 
     def original(self, label: int) -> int:
-        """The label of the system."""
+        """Return the system's label for a label of the graph."""
         return int(self._keys[label]) // self._span if self.dense else label
 
     def fairness(self, growing: Collection[CounterType] = ()) -> Fairness:
-        """What a run owes to each label that occurs.
+        """Assign the labels that occur to fairness groups.
 
-        growing: in runs in which endless numbers of these kinds grow for ever. There nothing is owed to a message that
-        carries one: it is soon gone, or it would be the lowest for good. But where strong fairness promises that what
-        is sent again and again arrives, the same message with another number is what is sent again.
+        growing: counter types that are assumed to grow forever. A message that carries such a counter needs no weak
+            fairness: if it stayed in transit, the minimum could not grow. Under strong fairness, messages that differ
+            only in such counters count as retransmissions and share a group.
         """
         groups: dict[tuple[Any, ...], int] = {}
         kinds: list[Kind] = []
-        of_label: Int32Array = np.full(self.count, -1, np.int32)
-        for place, label, message, block in self._places():
+        group_of_label: Int32Array = np.full(self.count, -1, np.int32)
+        for index, label, message, block in self._places():
             rule = self.system.rules[block.rule]
             if not rule.is_fair:
                 continue
@@ -101,148 +103,150 @@ class Labels:
             if key not in groups:
                 groups[key] = len(kinds)
                 kinds.append(STRONG if rule.fairness is Owed.STRONG else WEAK)
-            of_label[place] = groups[key]
-        return Fairness(of_label, tuple(kinds))
+            group_of_label[index] = groups[key]
+        return Fairness(group_of_label, tuple(kinds))
 
     def choices(self) -> tuple[Int32Array, list[Rule]]:
-        """For each label a number for what is chosen, whatever is drawn then; and the rule of each choice."""
+        """Return the nondeterministic choice of each label, ignoring random outcomes, and the rule of each choice."""
         numbers: dict[tuple[Any, ...], int] = {}
         rules: list[Rule] = []
-        of_label: Int32Array = np.full(self.count, -1, np.int32)
-        for place, label, message, block in self._places():
-            of_label[place] = numbers.setdefault(self._choice(block, label, message), len(rules))
+        choice_of_label: Int32Array = np.full(self.count, -1, np.int32)
+        for index, label, message, block in self._places():
+            choice_of_label[index] = numbers.setdefault(self._choice(block, label, message), len(rules))
             if len(numbers) > len(rules):
                 rules.append(self.system.rules[block.rule])
-        return of_label, rules
+        return choice_of_label, rules
 
     def _choice(self, block: Block, label: int, message: int) -> tuple[Any, ...]:
-        """What tells a step from others, but for what is drawn."""
-        drawn = {parameter.name for parameter in self.system.rules[block.rule].parameters if parameter.drawn}
-        chosen = tuple(argument for argument in block.arguments if argument.name not in drawn)
+        """Return a key that identifies a step up to its random parameters."""
+        random_names = {parameter.name for parameter in self.system.rules[block.rule].parameters if parameter.drawn}
+        chosen = tuple(argument for argument in block.arguments if argument.name not in random_names)
         return block.rule, chosen, label - block.first, message
 
     def _carries(self, kinds: Collection[CounterType], block: Block, label: int, message: int) -> bool:
-        """Whether a delivery, told by its label or by a number for the message, is of such an endless number."""
+        """Return whether the delivered message contains an unbounded counter of one of these types."""
         if block.message is None or not counters_in(block.message[1]):
             return False
         packed = message if block.queue is not None else label - block.first
         return any(kind in kinds for kind, _ in numbers_in(block.message[1], block.message[1].unpack(packed)))
 
     def _without(self, kinds: Collection[CounterType], block: Block, label: int, message: int) -> Plain:
-        """What a delivery takes, but for endless numbers of some kinds."""
+        """Return the delivered message with its counters of these types set to 0."""
         assert block.message is not None
-        of = block.message[1]
+        message_type = block.message[1]
         packed = message if block.queue is not None else label - block.first
-        return moved(of, of.unpack(packed), lambda kind, number: 0 if kind in kinds else number)
+        return moved(message_type, message_type.unpack(packed), lambda kind, number: 0 if kind in kinds else number)
 
     def actors(self) -> tuple[BoolArray, NDArray[np.int64]]:
-        """For each label whether the environment takes the step, and a number for the node that takes it, or -1."""
+        """Return, for each label, whether it is a fault, and the index of the acting node or -1."""
         faults = np.zeros(self.count, np.bool_)
         actors: NDArray[np.int64] = np.full(self.count, -1, np.int64)
         numbers: dict[Plain, int] = {}
-        for place, _, _, block in self._places():
+        for index, _, _, block in self._places():
             rule = self.system.rules[block.rule]
-            faults[place] = rule.kind is RuleKind.FAULT
+            faults[index] = rule.kind is RuleKind.FAULT
             if rule.acts and rule.actor is not None:
-                actors[place] = numbers.setdefault(block.arguments[rule.actor].value, len(numbers))
+                actors[index] = numbers.setdefault(block.arguments[rule.actor].value, len(numbers))
         return faults, actors
 
     def rules(self) -> Int32Array:
-        """For each label that occurs the number of its rule in the system."""
-        found: Int32Array = np.zeros(self.count, np.int32)
-        for place, _, _, block in self._places():
-            found[place] = block.rule
-        return found
+        """Return the rule index of each label that occurs."""
+        rule_of_label: Int32Array = np.zeros(self.count, np.int32)
+        for index, _, _, block in self._places():
+            rule_of_label[index] = block.rule
+        return rule_of_label
 
     def horizon(self) -> BoolArray:
-        """Which labels are those of steps that lead nowhere, ``HORIZONS``."""
-        found = np.zeros(self.count, np.bool_)
-        for place, _, _, block in self._places():
-            found[place] = self.system.rules[block.rule] in HORIZONS
-        return found
+        """Return the mask of the labels that belong to the ``HORIZONS`` pseudo-rules."""
+        is_horizon = np.zeros(self.count, np.bool_)
+        for index, _, _, block in self._places():
+            is_horizon[index] = self.system.rules[block.rule] in HORIZONS
+        return is_horizon
 
     def asked_beside(self, scope: Scope) -> BoolArray:
-        """For each label whether properties of a scope are asked also where the step is possible."""
-        found = np.zeros(self.count, np.bool_)
-        for place, _, _, block in self._places():
-            found[place] = is_asked_beside(self.system.rules[block.rule], scope)
-        return found
+        """Return, for each label, whether properties of ``scope`` are checked even while its step is enabled."""
+        is_checked = np.zeros(self.count, np.bool_)
+        for index, _, _, block in self._places():
+            is_checked[index] = is_asked_beside(self.system.rules[block.rule], scope)
+        return is_checked
 
     def named(self, text: str) -> BoolArray:
-        """Which labels the name of a step in a formula means; raises ``UsageError`` for no such name."""
+        """Return the mask of the labels that a step name matches. Raise ``UsageError`` for an unknown name."""
         names = step_names(self.system.model, text)
-        found = np.zeros(self.count, np.bool_)
-        for place, label, _, block in self._places():
+        is_match = np.zeros(self.count, np.bool_)
+        for index, label, _, block in self._places():
             rule = self.system.rules[block.rule].name
             arguments = self._arguments(block, label)
-            found[place] = any(name.matches(rule, arguments) for name in names)
-        return found
+            is_match[index] = any(name.matches(rule, arguments) for name in names)
+        return is_match
 
     def _places(self) -> Iterator[tuple[int, int, int, Block]]:
-        """Where each label that occurs stands in arrays over labels, that of the system, the message, and its block."""
+        """Yield the array index, system label, message code and block of each label that occurs."""
         blocks = self.system.blocks
         for k, (key, block) in enumerate(zip(self._keys.tolist(), self._block.tolist(), strict=True)):
             label, message = divmod(key, self._span)
             yield (k if self.dense else label), label, message, blocks[block]
-        for k, (label, message, way_out) in enumerate(self._beyond, start=self.steps):
-            yield k, label, message, way_out
+        for k, (label, message, cut_block) in enumerate(self._beyond, start=self.steps):
+            yield k, label, message, cut_block
 
     def _arguments(self, block: Block, label: int) -> tuple[Argument, ...]:
         if block.message is None or block.queue is not None:
             return block.arguments
-        name, of = block.message
-        return (*block.arguments[:2], Argument(name, of, of.unpack(label - block.first)), *block.arguments[2:])
+        name, message_type = block.message
+        return (
+            *block.arguments[:2],
+            Argument(name, message_type, message_type.unpack(label - block.first)),
+            *block.arguments[2:],
+        )
 
 
 def _numbered(
     used: NDArray[np.uint32], messages: NDArray[np.uint32] | None, labels: int, span: int
 ) -> tuple[NDArray[Any], NDArray[np.uint32]]:
-    """The pairs of label and message that occur, each as one number, and which of them each transition has."""
+    """Return the distinct (label, message) pairs as integer keys, and each transition's index among them."""
     if messages is not None and labels * span <= min(FEW, 8 * used.size):  # a table is quicker than sorting
-        small = used * np.uint32(span) + messages.astype(np.uint32, copy=False)
-        occurring, places = _seen(small, labels * span), np.zeros(labels * span, np.uint32)
-        places[occurring] = np.arange(occurring.size)
-        return occurring, places[small]
+        packed = used * np.uint32(span) + messages.astype(np.uint32, copy=False)
+        occurring, number_of_key = _seen(packed, labels * span), np.zeros(labels * span, np.uint32)
+        number_of_key[occurring] = np.arange(occurring.size)
+        return occurring, number_of_key[packed]
     keys = used if messages is None else used.astype(np.uint64) * np.uint64(span) + messages
-    found = np.unique(keys)
-    return found, np.searchsorted(found, keys).astype(np.uint32)
+    unique = np.unique(keys)
+    return unique, np.searchsorted(unique, keys).astype(np.uint32)
 
 
 def _seen(used: NDArray[np.uint32], labels: int) -> NDArray[np.int64]:
-    """The labels that occur."""
     seen = np.zeros(labels, np.bool_)
     seen[used] = True
     return np.flatnonzero(seen)
 
 
 def heads_replaced(system: TransitionSystem) -> frozenset[int]:
-    """The cells of the queues that some step, again and again, may leave with another head than before.
+    """Return the cells of the FIFO links whose head can be replaced infinitely often, other than by a delivery.
 
-    Fairness has to tell the messages of these FIFO links apart. Deliveries do not count, nor does what the network does
-    a bounded number of times.
+    Fairness must distinguish the messages on these links.
     """
     model = system.model
     links = {block.queue for block in system.blocks if block.queue is not None}
-    found: set[int] = set()
+    unstable: set[int] = set()
     for instance in system.instances:
         rule = system.rules[instance.rule]
-        own = system.block_of(instance.label).queue if rule.kind is RuleKind.RECEIVE else None
+        delivered_queue = system.block_of(instance.label).queue if rule.kind is RuleKind.RECEIVE else None
         if rule.action is Action.LOSE:
             assert rule.network is not None
             if model.networks[rule.network].losses != UNLIMITED:
                 continue
         if rule.action is Action.DUPLICATE:
-            continue  # the copy is put before the message itself
-        found.update(
-            number
-            for number, update in instance.updates.items()
-            if number in links and number != own and not _keeps_head(update, number)
+            continue  # the copy equals the head
+        unstable.update(
+            cell
+            for cell, update in instance.updates.items()
+            if cell in links and cell != delivered_queue and not _keeps_head(update, cell)
         )
-    return frozenset(found)
+    return frozenset(unstable)
 
 
 def _keeps_head(queue: Expr, cell: int) -> bool:
-    """Whether a queue is the one in the cell with more at its tail, or empty."""
+    """Return whether ``queue`` is empty or extends the queue in ``cell``."""
     if queue.op is Op.FIFO_EMPTY:
         return True
     if queue.op is Op.ITE:
@@ -251,7 +255,7 @@ def _keeps_head(queue: Expr, cell: int) -> bool:
 
 
 def _extends(queue: Expr, cell: int) -> bool:
-    """Whether a queue is the one in the cell, perhaps with more at its tail."""
+    """Return whether ``queue`` is the queue in ``cell`` with zero or more items appended."""
     if queue.op is Op.ITE:
         return all(_extends(side, cell) for side in queue.args[1:])
     if queue.op is Op.PUSH:

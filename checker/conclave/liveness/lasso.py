@@ -1,4 +1,4 @@
-"""Infinite runs as finite objects: a prefix, and a loop that is repeated for ever."""
+"""Finite paths and lassos. A lasso is an infinite run made of a prefix and a loop that repeats forever."""
 
 from __future__ import annotations
 
@@ -8,12 +8,12 @@ from random import Random
 from conclave.liveness.graph import STUTTER, Graph
 
 Steps = tuple[tuple[int, int], ...]
-"""Steps of a run: the label of each, and the state that it leads to."""
+"""The label and the target state of each step."""
 
 
 @dataclass(frozen=True)
 class Path:
-    """A finite run: where it starts and its steps."""
+    """A finite run."""
 
     initial: int
     steps: Steps
@@ -21,10 +21,7 @@ class Path:
 
 @dataclass(frozen=True)
 class Lasso:
-    """An infinite run: from ``initial`` the steps of ``prefix``, then those of ``loop`` again and again.
-
-    The loop is never empty; in a terminal state it is one step with the label ``STUTTER`` to that state.
-    """
+    """An infinite run. The loop is never empty: in a terminal state, it is one ``STUTTER`` step."""
 
     initial: int
     prefix: Steps
@@ -37,12 +34,11 @@ class Lasso:
 
     @property
     def states(self) -> tuple[int, ...]:
-        """The state at each position: those before every step of the prefix and of the loop."""
+        """The source state of each step of the prefix and the loop."""
         return (self.initial, *(target for _, target in (*self.prefix, *self.loop)))[:-1]
 
     @property
     def labels(self) -> tuple[int, ...]:
-        """The label of the step taken at each position."""
         return tuple(label for label, _ in (*self.prefix, *self.loop))
 
     @property
@@ -51,23 +47,23 @@ class Lasso:
         return self.loop[0][0] == STUTTER
 
 
-def random_lasso(graph: Graph, most: int = 200) -> Lasso | None:
-    """A random run up to the first state that it repeats, always the same; None if that takes too many steps."""
+def random_lasso(graph: Graph, max_steps: int = 200) -> Lasso | None:
+    """Walk at random, with a fixed seed, until a state repeats. Return None if that takes over ``max_steps``."""
     if not graph.initial.size:
         return None
     random, state = Random(0), int(graph.initial[0])
-    places, steps = {state: 0}, list[tuple[int, int]]()
-    while len(steps) < most:
+    position_of, steps = {state: 0}, list[tuple[int, int]]()
+    while len(steps) < max_steps:
         steps.append(random.choice(list(graph.successors(state)) or [(STUTTER, state)]))
         state = steps[-1][1]
-        if state in places:
-            return Lasso(int(graph.initial[0]), tuple(steps[: places[state]]), tuple(steps[places[state] :]))
-        places[state] = len(steps)
+        if state in position_of:
+            return Lasso(int(graph.initial[0]), tuple(steps[: position_of[state]]), tuple(steps[position_of[state] :]))
+        position_of[state] = len(steps)
     return None
 
 
 def folded(lasso: Lasso) -> Lasso:
-    """The same infinite run, written as short as possible."""
+    """Return the shortest lasso that denotes the same infinite run."""
     prefix, loop = list(lasso.prefix), list(lasso.loop)
     for period in range(1, len(loop)):
         if len(loop) % period == 0 and loop == loop[:period] * (len(loop) // period):

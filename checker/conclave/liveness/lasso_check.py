@@ -1,7 +1,7 @@
-"""Independent confirmation of a lasso: it is a run, it closes, it is fair, and it violates the formula.
+"""Validates a counterexample independently: the lasso must be a run, close, be fair and violate the formula.
 
-Nothing here uses components, automata or the graph's arrays beyond looking up single transitions, so that the
-same check serves for traces that the reference interpreter has replayed.
+This module uses neither SCCs nor automata, and only looks up single transitions. The same check therefore works on
+traces that the reference interpreter has replayed.
 """
 
 from __future__ import annotations
@@ -37,11 +37,12 @@ from conclave.liveness.valuation import Valuation
 
 @dataclass(frozen=True)
 class Moment:
-    """One position of a run: a state, and the step that is taken out of it.
+    """One position of a run: a state and the step taken from it.
 
-    state: anything that tells states apart. atoms: the predicates that hold. steps: the names of the step
-    that is taken next (none where the run stutters). enabled, taken: groups enabled in the state, and taken
-    by the step.
+    state: any value that identifies the state.
+    atoms: the state predicates that hold.
+    steps: the names that match the step; empty if the run stutters.
+    enabled, taken: the fairness groups that the state enables and that the step takes.
     """
 
     state: Hashable
@@ -53,31 +54,31 @@ class Moment:
 
 @dataclass(frozen=True)
 class ObservedRun:
-    """A lasso as it was observed: its moments, where the loop starts, and the state after the last step."""
+    """A lasso as a sequence of positions. ``final_state`` is the target of the last step."""
 
     moments: tuple[Moment, ...]
     loop_start: int
     after: Hashable
 
 
-def observe(graph: Graph, lasso: Lasso, claim: Formula, valuation: Valuation, fairness: Fairness) -> ObservedRun:
-    """What happens along a lasso of a graph, as far as a formula and fairness are concerned."""
-    moments = []
+def observe(graph: Graph, lasso: Lasso, formula: Formula, valuation: Valuation, fairness: Fairness) -> ObservedRun:
+    """Record the atoms of ``formula`` and the fairness groups at each position of ``lasso``."""
+    positions = []
     for state, label in zip(lasso.states, lasso.labels, strict=True):
-        moments.append(
+        positions.append(
             Moment(
                 state,
-                frozenset(name for name in atoms_of(claim) if valuation.atoms[name][state]),
-                frozenset(name for name in steps_of(claim) if label != STUTTER and valuation.steps[name][label]),
+                frozenset(name for name in atoms_of(formula) if valuation.atoms[name][state]),
+                frozenset(name for name in steps_of(formula) if label != STUTTER and valuation.steps[name][label]),
                 fairness.enabled(graph, state),
                 frozenset({fairness.group(label)} - {-1}),
             )
         )
-    return ObservedRun(tuple(moments), len(lasso.prefix), lasso.loop[-1][1])
+    return ObservedRun(tuple(positions), len(lasso.prefix), lasso.loop[-1][1])
 
 
 def check_run(graph: Graph, lasso: Lasso) -> list[str]:
-    """What is wrong with a lasso as a run of a graph; empty if it is one."""
+    """Return the reasons why ``lasso`` is not a run of ``graph``, if any."""
     problems = []
     if lasso.initial not in graph.initial:
         problems.append(f"state {lasso.initial} is not initial")
@@ -92,10 +93,10 @@ def check_run(graph: Graph, lasso: Lasso) -> list[str]:
     return problems
 
 
-def check_lasso(run: ObservedRun, claim: Formula, kinds: Sequence[Kind]) -> list[str]:
-    """Why a lasso is no counterexample to a formula; empty if it is one.
+def check_lasso(run: ObservedRun, formula: Formula, kinds: Sequence[Kind]) -> list[str]:
+    """Return the reasons why ``run`` is not a fair counterexample to an LTL formula, if any.
 
-    kinds: for each fairness group, weak or strong. The formula is one of linear time.
+    kinds: the strength of each fairness group.
     """
     if not 0 <= run.loop_start < len(run.moments):
         return ["the loop has no steps"]
@@ -105,49 +106,46 @@ def check_lasso(run: ObservedRun, claim: Formula, kinds: Sequence[Kind]) -> list
         problems.append("the loop does not close")
     for group in treated_unfairly(run, kinds):
         problems.append(f"the loop is unfair: group {group} ({kinds[group].value}) is enabled but never taken")
-    if evaluate(run, claim)[0]:
-        problems.append(f"the run satisfies {claim}")
+    if evaluate(run, formula)[0]:
+        problems.append(f"the run satisfies {formula}")
     return problems
 
 
 def treated_unfairly(run: ObservedRun, kinds: Sequence[Kind]) -> list[int]:
-    """The groups to which the loop of a run is not fair."""
-    found = []
+    """Return the groups whose fairness constraint the loop violates."""
+    starved = []
     loop = run.moments[run.loop_start :]
-    for group in sorted(frozenset().union(*(moment.enabled for moment in loop))):
-        taken = any(group in moment.taken for moment in loop)
-        enabled = [group in moment.enabled for moment in loop]
+    for group in sorted(frozenset().union(*(position.enabled for position in loop))):
+        taken = any(group in position.taken for position in loop)
+        enabled = [group in position.enabled for position in loop]
         if not taken and (all(enabled) if kinds[group] is Kind.WEAK else any(enabled)):
-            found.append(group)
-    return found
+            starved.append(group)
+    return starved
 
 
-def evaluate(run: ObservedRun, claim: Formula) -> list[bool]:
-    """Where a formula of linear time holds along a lasso: one value for each position.
-
-    Raises ``UsageError`` for operators of branching time.
-    """
+def evaluate(run: ObservedRun, formula: Formula) -> list[bool]:
+    """Evaluate an LTL formula at each position of a lasso. Raise ``UsageError`` for CTL operators."""
     count = len(run.moments)
-    after = [*range(1, count), run.loop_start]
+    successor = [*range(1, count), run.loop_start]
 
-    def fixpoint(start: bool, now: list[bool], more: list[bool]) -> list[bool]:
-        # least (start false) or greatest (start true) solution of: value = now or (more and value after)
+    def fixpoint(start: bool, now: list[bool], carry: list[bool]) -> list[bool]:
+        # The least (from False) or greatest (from True) solution of: value = now or (carry and next value).
         value = [start] * count
         while True:
-            updated = [now[k] or (more[k] and value[after[k]]) for k in range(count)]
+            updated = [now[k] or (carry[k] and value[successor[k]]) for k in range(count)]
             if updated == value:
                 return value
             value = updated
 
     always_true, never = [True] * count, [False] * count
-    parts = [evaluate(run, part) for part in claim.parts]
-    match claim:
+    parts = [evaluate(run, part) for part in formula.parts]
+    match formula:
         case Constant(value):
             return [value] * count
         case Atom(name=name):
-            return [name in moment.atoms for moment in run.moments]
+            return [name in position.atoms for position in run.moments]
         case StepAtom(name=name):
-            return [name in moment.steps for moment in run.moments]
+            return [name in position.steps for position in run.moments]
         case Not():
             return [not value for value in parts[0]]
         case And():
@@ -157,7 +155,7 @@ def evaluate(run: ObservedRun, claim: Formula) -> list[bool]:
         case Implies():
             return [not left or right for left, right in zip(*parts, strict=True)]
         case Next():
-            return [parts[0][after[k]] for k in range(count)]
+            return [parts[0][successor[k]] for k in range(count)]
         case Eventually():
             return fixpoint(False, parts[0], always_true)
         case Always():
@@ -170,7 +168,7 @@ def evaluate(run: ObservedRun, claim: Formula) -> list[bool]:
             both = [left and right for left, right in zip(*parts, strict=True)]
             return fixpoint(True, both, parts[1])
         case LeadsTo():
-            answered = fixpoint(False, parts[1], always_true)
-            kept = [not left or right for left, right in zip(parts[0], answered, strict=True)]
-            return fixpoint(True, never, kept)
-    raise UsageError(f"{claim} is not a formula of linear time")
+            eventually = fixpoint(False, parts[1], always_true)
+            responds = [not left or right for left, right in zip(parts[0], eventually, strict=True)]
+            return fixpoint(True, never, responds)
+    raise UsageError(f"{formula} is not a formula of linear time")

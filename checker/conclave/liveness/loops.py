@@ -1,4 +1,4 @@
-"""A short loop in a fair component that meets everything that fairness and acceptance ask for."""
+"""Finds a short fair, accepting loop in a fair SCC: by exact search if the SCC is small, otherwise greedily."""
 
 from __future__ import annotations
 
@@ -14,23 +14,22 @@ from conclave.liveness.kernel_calls import call
 from conclave.liveness.kernels_ways import copy_inner_edges, walk_to_nearest
 
 Loop = list[int]
-"""Edges of a component, in the order in which they are taken."""
+"""A sequence of edge indices of an SCC."""
 
 Met = tuple[int, int, frozenset[int], frozenset[int], frozenset[int]]
-"""A node; then the acceptance sets and the weak groups that are still to be met, the strong groups that were
-enabled on the way, and those that were taken."""
+"""A state of the exact search: the vertex, the acceptance sets still to visit, the weakly fair groups still to serve,
+and the strongly fair groups that were enabled and that were taken so far.
+"""
 
 EXACT_VISITS = 1_500
 ROUNDS_SEARCHED = 100
-"""Loops longer than this are not searched for detours."""
 
 SMALL = 200
-"""Only in components of at most so many nodes is a shortest loop looked for."""
 
 
 @dataclass(frozen=True)
 class Component:
-    """One component by itself: its nodes are numbered from 0, its edges are those that stay inside."""
+    """The subgraph induced by one SCC, with its vertices renumbered from 0."""
 
     nodes: Int32Array
     offsets: Int64Array
@@ -40,18 +39,16 @@ class Component:
     node_acceptance: Int32Array
 
     @staticmethod
-    def of(arena: Arena, nodes: Int32Array) -> Component:
-        """The component of an arena that consists of ``nodes``."""
+    def of(arena: Arena, vertices: Int32Array) -> Component:
         local = np.full(arena.nodes, -1, np.int32)
-        local[nodes] = np.arange(nodes.size, dtype=np.int32)
+        local[vertices] = np.arange(vertices.size, dtype=np.int32)
         offsets, targets, labels, accepts = inner_edges(
-            arena.offsets, arena.targets, arena.labels, arena.edge_acceptance, nodes, local
+            arena.offsets, arena.targets, arena.labels, arena.edge_acceptance, vertices, local
         )
-        inside = arena.node_acceptance[nodes] if arena.node_acceptance.size else arena.node_acceptance
-        return Component(nodes, offsets, targets, labels, accepts, inside)
+        acceptance = arena.node_acceptance[vertices] if arena.node_acceptance.size else arena.node_acceptance
+        return Component(vertices, offsets, targets, labels, accepts, acceptance)
 
     def source(self, edge: int) -> int:
-        """The node that an edge leaves."""
         return int(np.searchsorted(self.offsets, edge, side="right")) - 1
 
 
@@ -60,24 +57,26 @@ def inner_edges(
     targets: UInt32Array,
     labels: UInt32Array,
     acceptance: Int32Array,
-    nodes: Int32Array,
+    vertices: Int32Array,
     local: Int32Array,
 ) -> tuple[Int64Array, UInt32Array, UInt32Array, Int32Array]:
-    """The edges between ``nodes``: offsets and targets in local numbers, labels and acceptance."""
-    most = int((offsets[nodes + 1] - offsets[nodes]).sum())
-    inner = np.empty(nodes.size + 1, np.int64)
-    found_targets, found_labels = np.empty((2, most), np.uint32)
-    accepts = np.empty(most if acceptance.size else 0, np.int32)
+    """Return the offsets, targets, labels and acceptance of the edges between ``vertices``, in ``local`` numbers."""
+    max_edges = int((offsets[vertices + 1] - offsets[vertices]).sum())
+    sub_offsets = np.empty(vertices.size + 1, np.int64)
+    sub_targets, sub_labels = np.empty((2, max_edges), np.uint32)
+    accepts = np.empty(max_edges if acceptance.size else 0, np.int32)
     graph = (offsets, targets, labels, acceptance, acceptance.size)
-    count = call(copy_inner_edges, *graph, nodes, nodes.size, local, inner, found_targets, found_labels, accepts)
-    return inner, found_targets[:count].copy(), found_labels[:count].copy(), accepts[:count].copy()
+    count = call(
+        copy_inner_edges, *graph, vertices, vertices.size, local, sub_offsets, sub_targets, sub_labels, accepts
+    )
+    return sub_offsets, sub_targets[:count].copy(), sub_labels[:count].copy(), accepts[:count].copy()
 
 
 def nearest(
     offsets: Int64Array,
     targets: UInt32Array,
     labels: UInt32Array,
-    node_acceptance: Int32Array,
+    vertex_acceptance: Int32Array,
     edge_acceptance: Int32Array,
     states: Int32Array,
     state_offsets: Int64Array,
@@ -88,28 +87,38 @@ def nearest(
     acceptance: int,
     take: BoolArray,
     disable: BoolArray,
-    arrived: Int64Array,
-    before: Int32Array,
+    parent_edge: Int64Array,
+    parent: Int32Array,
     queue: Int32Array,
     walk: Int64Array,
 ) -> Int64Array:
-    """The edges of a shortest walk from ``start`` that meets something wanted; at least one edge.
+    """Return the edges of a shortest non-empty walk from ``start`` to any of the following goals.
 
-    goal: a node that is wanted, or -1. acceptance: acceptance sets that are wanted.
-    take, disable: for each group whether a step of it, or a node where it is disabled, is wanted.
-    arrived, before, queue: room for one entry per node; ``arrived`` is -1 everywhere, before and after.
-    walk: room for one entry more.
+    goal: a vertex, or -1.
+    acceptance: a bit set of acceptance sets to visit.
+    take, disable: the groups to take, and the groups for which to reach a vertex that disables them.
+
+    The last four arrays are buffers with a slot per vertex, plus one in ``walk``. ``parent_edge`` must be all -1, and
+    is left so.
     """
-    component = (offsets, targets, labels, node_acceptance, node_acceptance.size, edge_acceptance, edge_acceptance.size)
+    component = (
+        offsets,
+        targets,
+        labels,
+        vertex_acceptance,
+        vertex_acceptance.size,
+        edge_acceptance,
+        edge_acceptance.size,
+    )
     graph = (states, state_offsets, state_labels, group_of_label, group_of_label.size)
-    here = np.full(take.size, -1, np.int64)
-    wanted = (start, goal, acceptance, take, disable, take.size, here)
-    length = call(walk_to_nearest, *component, *graph, *wanted, arrived, before, queue, walk)
+    enabled_at = np.full(take.size, -1, np.int64)
+    goals = (start, goal, acceptance, take, disable, take.size, enabled_at)
+    length = call(walk_to_nearest, *component, *graph, *goals, parent_edge, parent, queue, walk)
     return walk[:length][::-1]
 
 
 class LoopFinder:
-    """Finds loops in one fair component."""
+    """Finds fair loops in one fair SCC."""
 
     def __init__(self, arena: Arena, component: Component) -> None:
         self.arena = arena
@@ -117,45 +126,45 @@ class LoopFinder:
         self.exact = component.nodes.size <= SMALL
         self._enabled: dict[int, frozenset[int]] = {}
         self.strong = [kind is Kind.STRONG for kind in arena.fairness.kinds]
-        nodes = component.nodes
+        vertices = component.nodes
         self.room = (
-            np.full(nodes.size, -1, np.int64),
-            np.empty(nodes.size, np.int32),
-            np.empty(nodes.size, np.int32),
-            np.empty(nodes.size + 1, np.int64),
+            np.full(vertices.size, -1, np.int64),
+            np.empty(vertices.size, np.int32),
+            np.empty(vertices.size, np.int32),
+            np.empty(vertices.size + 1, np.int64),
         )
-        self.states = np.ascontiguousarray(arena.state_of[nodes] if arena.state_of.size else nodes, np.int32)
+        self.states = np.ascontiguousarray(arena.state_of[vertices] if arena.state_of.size else vertices, np.int32)
 
-    def enabled(self, node: int) -> frozenset[int]:
-        """The groups that are enabled in a node."""
-        known = self._enabled.get(node)
-        if known is None:
-            known = self.arena.fairness.enabled(self.arena.graph, int(self.states[node]))
-            self._enabled[node] = known
-        return known
+    def enabled(self, vertex: int) -> frozenset[int]:
+        """Return the fairness groups that ``vertex`` enables."""
+        groups = self._enabled.get(vertex)
+        if groups is None:
+            groups = self.arena.fairness.enabled(self.arena.graph, int(self.states[vertex]))
+            self._enabled[vertex] = groups
+        return groups
 
     def loop(self, start: int) -> Loop:
-        """A short fair loop from and to ``start``."""
+        """Return a short fair loop through ``start``."""
         loop = self.shortest(start) if self.exact else None
         if loop is None:
-            self.exact = False  # nor is it worth while from another start
+            self.exact = False  # the exact search would fail from other starts, too
             loop = self.greedy(start)
             if len(loop) <= ROUNDS_SEARCHED:
                 loop = self.without_detours(loop)
         return loop
 
     def group(self, edge: int) -> int:
-        """The group that an edge takes, or -1."""
+        """Return the fairness group of ``edge``, or -1."""
         label = int(self.component.labels[edge])
-        known = self.arena.fairness.group_of_label
-        return int(known[label]) if label < known.size else -1
+        group_of_label = self.arena.fairness.group_of_label
+        return int(group_of_label[label]) if label < group_of_label.size else -1
 
-    def accepts(self, node: int, edge: int | None) -> int:
-        """The acceptance sets met at a node or by an edge out of it."""
-        met = int(self.component.node_acceptance[node]) if self.component.node_acceptance.size else 0
+    def accepts(self, vertex: int, edge: int | None) -> int:
+        """Return the acceptance sets of ``vertex`` and, if given, of ``edge``."""
+        sets = int(self.component.node_acceptance[vertex]) if self.component.node_acceptance.size else 0
         if edge is not None and self.component.edge_acceptance.size:
-            met |= int(self.component.edge_acceptance[edge])
-        return met
+            sets |= int(self.component.edge_acceptance[edge])
+        return sets
 
     def walk(
         self,
@@ -165,11 +174,11 @@ class LoopFinder:
         take: set[int] | None = None,
         disable: set[int] | None = None,
     ) -> Loop:
-        """The edges of a shortest walk to something wanted."""
+        """Call ``shortest_walk`` on this SCC."""
         groups = self.arena.fairness.groups
-        wanted = np.zeros((2, groups), np.bool_)
-        wanted[0, list(take or ())] = True
-        wanted[1, list(disable or ())] = True
+        masks = np.zeros((2, groups), np.bool_)
+        masks[0, list(take or ())] = True
+        masks[1, list(disable or ())] = True
         component, graph = self.component, self.arena.graph
         edges = nearest(
             component.offsets,
@@ -184,22 +193,22 @@ class LoopFinder:
             start,
             goal,
             acceptance,
-            wanted[0],
-            wanted[1],
+            masks[0],
+            masks[1],
             *self.room,
         )
         return [int(edge) for edge in edges]
 
     def is_fair(self, loop: Loop) -> bool:
-        """Whether a loop meets all acceptance sets and is fair to every group."""
+        """Return whether ``loop`` visits all acceptance sets and satisfies all fairness constraints."""
         accepted, taken = 0, set()
         always: frozenset[int] | None = None
         ever: set[int] = set()
         for edge in loop:
-            node = self.component.source(edge)
-            accepted |= self.accepts(node, edge)
+            vertex = self.component.source(edge)
+            accepted |= self.accepts(vertex, edge)
             taken.add(self.group(edge))
-            enabled = self.enabled(node)
+            enabled = self.enabled(vertex)
             always = enabled if always is None else always & enabled
             ever |= enabled
         if accepted & self.arena.required != self.arena.required:
@@ -208,87 +217,86 @@ class LoopFinder:
         return weakly and all(not self.strong[group] or group in taken for group in ever)
 
     def greedy(self, start: int) -> Loop:
-        """A fair loop from and to ``start``: on to the nearest thing still wanted, until nothing is."""
+        """Build a fair loop through ``start`` by always walking to the nearest unmet requirement."""
         loop: Loop = []
         acceptance = self.arena.required & ~self.accepts(start, None)
         enabled = self.enabled(start)
         weak = {group for group in enabled if not self.strong[group]}
         strong = {group for group in enabled if self.strong[group]}
         taken: set[int] = set()
-        at = start
+        current = start
 
         def follow(edges: Loop) -> None:
-            nonlocal acceptance, at
+            nonlocal acceptance, current
             for edge in edges:
                 group = self.group(edge)
                 taken.add(group)
-                at = int(self.component.targets[edge])
-                acceptance &= ~self.accepts(self.component.source(edge), edge) & ~self.accepts(at, None)
-                here = self.enabled(at)
-                weak.intersection_update(here)
+                current = int(self.component.targets[edge])
+                acceptance &= ~self.accepts(self.component.source(edge), edge) & ~self.accepts(current, None)
+                now_enabled = self.enabled(current)
+                weak.intersection_update(now_enabled)
                 weak.discard(group)
-                strong.update(other for other in here if self.strong[other])
+                strong.update(g for g in now_enabled if self.strong[g])
                 strong.difference_update(taken)
                 loop.append(edge)
 
         while True:
             if acceptance or weak or strong:
-                follow(self.walk(at, -1, acceptance, weak | strong, weak))
-            elif at != start or not loop:
-                follow(self.walk(at, start))
+                follow(self.walk(current, -1, acceptance, weak | strong, weak))
+            elif current != start or not loop:
+                follow(self.walk(current, start))
             else:
                 return loop
 
     def shortest(self, start: int) -> Loop | None:
-        """A shortest fair loop from and to ``start``, by search over nodes with what was met on the way.
-
-        None where that takes more than ``EXACT_VISITS`` visits.
-        """
+        """Search breadth first for a shortest fair loop through ``start``. Give up after ``MAX_EXACT_VISITS``."""
         component = self.component
         enabled = self.enabled(start)
-        first: Met = (
+        initial: Met = (
             start,
             self.arena.required & ~self.accepts(start, None),
             frozenset(group for group in enabled if not self.strong[group]),
             frozenset(group for group in enabled if self.strong[group]),
             frozenset(),
         )
-        origin: dict[Met, tuple[Met, int] | None] = {first: None}
-        waiting = deque([first])
-        while waiting and len(origin) <= EXACT_VISITS:
-            met = waiting.popleft()
-            node, missing, weak, seen, taken = met
-            for edge in range(int(component.offsets[node]), int(component.offsets[node + 1])):
+        parents: dict[Met, tuple[Met, int] | None] = {initial: None}
+        queue = deque([initial])
+        while queue and len(parents) <= EXACT_VISITS:
+            progress = queue.popleft()
+            vertex, missing, weak, seen, taken = progress
+            for edge in range(int(component.offsets[vertex]), int(component.offsets[vertex + 1])):
                 target, group = int(component.targets[edge]), self.group(edge)
-                here = self.enabled(target)
+                now_enabled = self.enabled(target)
                 after: Met = (
                     target,
-                    missing & ~self.accepts(node, edge) & ~self.accepts(target, None),
-                    (weak & here) - {group},
-                    seen | frozenset(other for other in here if self.strong[other]),
+                    missing & ~self.accepts(vertex, edge) & ~self.accepts(target, None),
+                    (weak & now_enabled) - {group},
+                    seen | frozenset(g for g in now_enabled if self.strong[g]),
                     taken | {group} if group >= 0 and self.strong[group] else taken,
                 )
                 done = target == start and not after[1] and not after[2] and after[3] <= after[4]
                 if done:
                     loop = [edge]
-                    back = origin[met]
-                    while back is not None:
-                        loop.append(back[1])
-                        back = origin[back[0]]
+                    link = parents[progress]
+                    while link is not None:
+                        loop.append(link[1])
+                        link = parents[link[0]]
                     return loop[::-1]
-                if after not in origin:
-                    origin[after] = (met, edge)
-                    waiting.append(after)
+                if after not in parents:
+                    parents[after] = (progress, edge)
+                    queue.append(after)
         return None
 
     def without_detours(self, loop: Loop) -> Loop:
-        """The loop with rounds left out that it does not need, longest first."""
+        """Cut inner cycles out of ``loop``, longest first, as long as it stays fair."""
         improved = True
         while improved:
             improved = False
-            nodes = [self.component.source(edge) for edge in loop]
-            rounds = [(j - i, i, j) for i in range(len(loop)) for j in range(i + 1, len(loop)) if nodes[i] == nodes[j]]
-            for _, i, j in sorted(rounds, reverse=True):
+            vertices = [self.component.source(edge) for edge in loop]
+            cycles = [
+                (j - i, i, j) for i in range(len(loop)) for j in range(i + 1, len(loop)) if vertices[i] == vertices[j]
+            ]
+            for _, i, j in sorted(cycles, reverse=True):
                 for shorter in (loop[i:j], loop[:i] + loop[j:]):
                     if self.is_fair(shorter):
                         loop, improved = shorter, True

@@ -1,4 +1,4 @@
-"""What a formula says has to come: the goals without which a run cannot satisfy it, however the run goes on."""
+"""Extracts the progress obligations of a temporal formula: goals that a run must reach to satisfy it."""
 
 from __future__ import annotations
 
@@ -23,10 +23,11 @@ from conclave.language.formula import (
 
 @dataclass(frozen=True)
 class Obligation:
-    """A run violates the formula if it has a state with ``start``, then none with ``met``, and in the end no goal.
+    """A run violates the formula if it reaches ``start``, then never ``met``, and eventually no more ``goals``.
 
-    is_anywhere: whether that start may be any state of the run, or only its first. goals: predicates of states, or
-    steps. is_immediate: the goals have to be reachable from the start itself, not from what follows it.
+    is_anywhere: whether ``start`` may hold at any position, rather than only the first.
+    goals: state predicates or step atoms.
+    is_immediate: whether a goal must be reachable from the start state itself, as for ``EF``.
     """
 
     start: Formula = TRUE
@@ -37,72 +38,81 @@ class Obligation:
 
     @property
     def is_lasting(self) -> bool:
-        """Whether it is owed whatever has happened so far."""
+        """Whether the obligation applies at every position."""
         return self.is_anywhere and self.start == TRUE
 
 
-def obligations(claim: Formula) -> list[Obligation]:
-    """The obligations of a formula, as far as it has one of the common forms."""
-    return [one for one in _of(claim, True) if one.goals]
+def obligations(formula: Formula) -> list[Obligation]:
+    """Return the obligations of ``formula``. Only common patterns are recognized."""
+    return [obligation for obligation in _of(formula, True) if obligation.goals]
 
 
-def _of(claim: Formula, holds: bool) -> list[Obligation]:
-    """Those of a formula, or of its negation."""
-    if is_propositional(claim):
-        return [Obligation(start=Not(claim) if holds else claim)]
-    match claim:
-        case Not(of):
-            return _of(of, not holds)
+def _of(formula: Formula, positive: bool) -> list[Obligation]:
+    """Return the obligations of ``formula`` if ``positive``, otherwise those of its negation."""
+    if is_propositional(formula):
+        return [Obligation(start=Not(formula) if positive else formula)]
+    match formula:
+        case Not(operand):
+            return _of(operand, not positive)
         case Implies(left, right):
-            return _of(Or(Not(left), right), holds)
+            return _of(Or(Not(left), right), positive)
         case LeadsTo(left, right):
-            return _of(Always(Implies(left, Eventually(right))), holds)
+            return _of(Always(Implies(left, Eventually(right))), positive)
         case And(left, right) | Or(left, right):
-            some, others = _of(left, holds), _of(right, holds)
-            if isinstance(claim, And) == holds:
-                return [*some, *others]
-            return [both for one in some for other in others if (both := _either(one, other)) is not None]
-        case Always(of) | Eventually(of):
-            return _always(of, holds) if isinstance(claim, Always) == holds else _eventually(of, holds)
-        case Until(_, of) | Branching(path="A", operator="F", parts_=(of,)) if holds:
-            return _eventually(of, holds)
-        case Branching(path="A", operator="G", parts_=(of,)) if holds:
-            return _always(of, holds)
-        case Branching(path="E", operator="F", parts_=(of,)) if holds and is_propositional(of):
-            return [Obligation(goals=(of,), is_immediate=True)]
+            lhs, rhs = _of(left, positive), _of(right, positive)
+            if isinstance(formula, And) == positive:
+                return [*lhs, *rhs]
+            return [merged for a in lhs for b in rhs if (merged := _either(a, b)) is not None]
+        case Always(operand) | Eventually(operand):
+            return (
+                _always(operand, positive)
+                if isinstance(formula, Always) == positive
+                else _eventually(operand, positive)
+            )
+        case Until(_, operand) | Branching(path="A", operator="F", parts_=(operand,)) if positive:
+            return _eventually(operand, positive)
+        case Branching(path="A", operator="G", parts_=(operand,)) if positive:
+            return _always(operand, positive)
+        case Branching(path="E", operator="F", parts_=(operand,)) if positive and is_propositional(operand):
+            return [Obligation(goals=(operand,), is_immediate=True)]
     return []
 
 
-def _always(of: Formula, holds: bool) -> list[Obligation]:
-    return [replace(one, is_anywhere=True) for one in _of(of, holds) if one.goals]
+def _always(operand: Formula, positive: bool) -> list[Obligation]:
+    return [replace(obligation, is_anywhere=True) for obligation in _of(operand, positive) if obligation.goals]
 
 
-def _eventually(of: Formula, holds: bool) -> list[Obligation]:
-    if (goal := _goal(of, holds)) is not None:
+def _eventually(operand: Formula, positive: bool) -> list[Obligation]:
+    if (goal := _goal(operand, positive)) is not None:
         return [Obligation(met=(goal,), goals=(goal,))]
-    if isinstance(of, Always if holds else Eventually) and (goal := _goal(of.parts[0], holds)) is not None:
+    if (
+        isinstance(operand, Always if positive else Eventually)
+        and (goal := _goal(operand.parts[0], positive)) is not None
+    ):
         return [Obligation(is_anywhere=True, goals=(goal,))]
-    return [one for one in _of(of, holds) if one.is_lasting and not one.is_immediate]
+    return [
+        obligation for obligation in _of(operand, positive) if obligation.is_lasting and not obligation.is_immediate
+    ]
 
 
-def _goal(of: Formula, holds: bool) -> Formula | None:
-    """A formula or its negation, if that is about one state or names a step."""
-    while isinstance(of, Not):
-        of, holds = of.of, not holds
-    if is_propositional(of):
-        return of if holds else Not(of)
-    return of if holds and isinstance(of, StepAtom) else None
+def _goal(operand: Formula, positive: bool) -> Formula | None:
+    """Return ``operand``, or its negation, if that is a state formula or a step atom."""
+    while isinstance(operand, Not):
+        operand, positive = operand.of, not positive
+    if is_propositional(operand):
+        return operand if positive else Not(operand)
+    return operand if positive and isinstance(operand, StepAtom) else None
 
 
-def _either(one: Obligation, other: Obligation) -> Obligation | None:
-    """What is owed where it is enough to fulfill one of two; None where they begin at different moments."""
-    goals = (*one.goals, *other.goals)
-    if one.goals and other.goals and one.is_immediate != other.is_immediate:
+def _either(a: Obligation, b: Obligation) -> Obligation | None:
+    """Return the obligation to fulfill ``a`` or ``b``, or None if they start at different positions."""
+    goals = (*a.goals, *b.goals)
+    if a.goals and b.goals and a.is_immediate != b.is_immediate:
         return None
-    for lasting, rest in ((one, other), (other, one)):
-        if lasting.is_lasting and not lasting.is_immediate:
+    for unconditional, rest in ((a, b), (b, a)):
+        if unconditional.is_lasting and not unconditional.is_immediate:
             return replace(rest, goals=goals)
-    if one.is_anywhere or other.is_anywhere:
+    if a.is_anywhere or b.is_anywhere:
         return None
-    start = And(one.start, other.start)
-    return Obligation(start, False, (*one.met, *other.met), goals, one.is_immediate or other.is_immediate)
+    start = And(a.start, b.start)
+    return Obligation(start, False, (*a.met, *b.met), goals, a.is_immediate or b.is_immediate)

@@ -1,8 +1,8 @@
-"""The graph of representatives, and what is decided on it of the runs of a model whose nodes are alike.
+"""Decides temporal formulas on the quotient graph, whose states are the representatives of symmetry orbits.
 
-Branching time knows no fairness, and what holds in a representative holds in all that it stands for. Of linear time,
-those formulas are decided whose violations have a common shape, with fairness followed through renamings: see
-``symmetric_fairness.py``. Everything else takes the whole graph.
+A symmetric CTL formula has the same value throughout an orbit, and needs no fairness. An LTL formula is decided if its
+violations have a common shape, with fairness tracked through permutations (``symmetric_fairness.py``). All other
+formulas need the full graph.
 """
 
 from __future__ import annotations
@@ -42,15 +42,15 @@ if TYPE_CHECKING:
     from conclave.search.exploration import Exploration
 
 MOST_NODES = 8
-"""Names of more nodes are not followed."""
+"""Permutations of more nodes are not tracked."""
 
 
 class TakesWholeGraph(Exception):
-    """A formula cannot be decided on representatives."""
+    """A formula cannot be decided on the quotient graph."""
 
 
 class QuotientGraph(RunGraph):
-    """The graph of representatives. Whatever it is asked may raise ``TakesWholeGraph``."""
+    """The run graph of a symmetry-reduced search. Any query may raise ``NeedsFullGraph``."""
 
     def __init__(self, exploration: Exploration) -> None:
         super().__init__(exploration)
@@ -58,14 +58,14 @@ class QuotientGraph(RunGraph):
         assert isinstance(search, QuotientSearch)
         self.search = search
         self.knows_steps = not self.labels.dense
-        """Whether the names of steps can be followed; labels that tell messages apart are not known beforehand."""
-        if self.knows_steps:  # those too that no representative has, since they may occur under other names
+        """False if the labels are renumbered, since then only those that occur are known."""
+        if self.knows_steps:  # include labels that occur only in permuted states
             self.labels = Labels(system, np.arange(system.labels, dtype=np.uint32), beyond=self._beyond.places)
         self.claims = AlikeClaims(self, search.prover)
 
     def evaluate(self, atoms: Sequence[Atom]) -> None:
         super().evaluate(atoms)
-        if any(self.values(atom).fault >= 0 for atom in atoms):  # under which names, the whole graph tells
+        if any(self.values(atom).fault >= 0 for atom in atoms):  # only the full graph shows which state fails
             raise TakesWholeGraph
 
     def decide(self, claim: Formula, valuation: Valuation) -> Result:
@@ -76,10 +76,10 @@ class QuotientGraph(RunGraph):
             return super().decide(claim, valuation)
         is_open = self.exploration.model.counting or self.way_out is not None
         if not self.knows_steps or self.search.symmetry.group.nodes > MOST_NODES or is_open:
-            raise TakesWholeGraph  # while endless numbers grow, other things are owed
-        problem = _AlikeProblem(self.linear.graph, valuation, self.linear.fairness, self.room, runs=self)
-        lasso = problem.counterexample(claim)
-        vacuous = empty_antecedent(claim, problem.holds) if lasso is None else None
+            raise TakesWholeGraph  # growing counters change the fairness constraints
+        checker = _AlikeProblem(self.linear.graph, valuation, self.linear.fairness, self.room, runs=self)
+        lasso = checker.counterexample(claim)
+        vacuous = empty_antecedent(claim, checker.holds) if lasso is None else None
         return Result(lasso is None, lasso, vacuous=vacuous)
 
     @cached_property
@@ -105,57 +105,59 @@ class QuotientGraph(RunGraph):
         return initial, steps, lasso.before
 
     def names(self, transitions: Int64Array) -> Names:
-        """For transitions of ``linear``, what the nodes are called after each."""
+        """Return the permutation that each of these transitions of ``ltl_graph`` applies to the nodes."""
         return inverted(unpacked(self._names_before[transitions], self.search.symmetry.group.nodes))
 
     @cached_property
     def _names_before(self) -> NDArray[np.uint32]:
-        """For each transition what the nodes were called before it, packed."""
+        """The inverse permutation of each transition, packed into an integer."""
         search, offsets = self.search, self.graph.offsets
         address, threads = search.symmetry.names_step, self.exploration.request.threads
-        found = weigh(search.quotient, address, offsets, (1 << 32) - 1, threads)
-        if self.linear.graph.transitions > found.size:  # who stays where nothing has to happen keeps the names
-            found = np.insert(found, offsets[self.linear.idle + 1], packed(range(search.symmetry.group.nodes)))
-        return found
+        inverses = weigh(search.quotient, address, offsets, (1 << 32) - 1, threads)
+        if self.linear.graph.transitions > inverses.size:  # stuttering edges get the identity
+            inverses = np.insert(inverses, offsets[self.linear.idle + 1], packed(range(search.symmetry.group.nodes)))
+        return inverses
 
-    def images_of_groups(self, to: Order) -> Int64Array:
-        """What each fairness group becomes in a symmetry that was proved."""
+    def images_of_groups(self, permutation: Order) -> Int64Array:
+        """Return the image of each fairness group under a proved symmetry."""
         system, group_of = self.exploration.system, self.fairness.group_of_label
-        becomes = np.arange(system.labels)
-        for k, image in enumerate(self.search.prover.proved[to].images):
-            one, other = system.instances[k], system.instances[image]
-            messages = self._messages(one.rule, to) if one.message_code is not None else np.zeros(1, np.int64)
-            becomes[one.label : one.label + messages.size] = other.label + messages
-        found = np.arange(self.fairness.groups)
-        owed = np.flatnonzero(group_of >= 0)
-        found[group_of[owed]] = group_of[becomes[owed]]
-        if (found[group_of[owed]] != group_of[becomes[owed]]).any():
+        label_image = np.arange(system.labels)
+        for k, image in enumerate(self.search.prover.proved[permutation].images):
+            source, target = system.instances[k], system.instances[image]
+            messages = (
+                self._messages(source.rule, permutation) if source.message_code is not None else np.zeros(1, np.int64)
+            )
+            label_image[source.label : source.label + messages.size] = target.label + messages
+        group_image = np.arange(self.fairness.groups)
+        fair_labels = np.flatnonzero(group_of >= 0)
+        group_image[group_of[fair_labels]] = group_of[label_image[fair_labels]]
+        if (group_image[group_of[fair_labels]] != group_of[label_image[fair_labels]]).any():
             raise TakesWholeGraph
-        return found
+        return group_image
 
-    def _messages(self, rule: int, to: Order) -> Int64Array:
-        """What each message, in its packed form, becomes that steps of a rule take off an unordered link."""
+    def _messages(self, rule: int, permutation: Order) -> Int64Array:
+        """Return the image of each packed message that ``rule`` can take from an unordered link."""
         system = self.exploration.system
         name = system.rules[rule].network
         assert name is not None
-        of, declared = system.model.networks[name].carries, system.model.declared_variables[name]
-        if not of.is_numbered:
+        carried, declared = system.model.networks[name].carries, system.model.declared_variables[name]
+        if not carried.is_numbered:
             raise TakesWholeGraph
-        renaming = Renaming(Terms(), self.search.prover.node, to)
-        found = np.arange(1 << of.bits)
-        for k in range(of.size):
-            found[of.pack(of.at(k))] = of.pack(of.at(renaming.place(declared.carries, of, k)))  # type: ignore[attr-defined]
-        return found
+        renaming = Renaming(Terms(), self.search.prover.node, permutation)
+        images = np.arange(1 << carried.bits)
+        for k in range(carried.size):
+            images[carried.pack(carried.at(k))] = carried.pack(carried.at(renaming.place(declared.carries, carried, k)))  # type: ignore[attr-defined]
+        return images
 
 
 @dataclass
 class _AlikeProblem(Problem):
-    """A problem on the graph of representatives: fair components are found by threads."""
+    """A checker that finds the fair SCCs of the quotient graph by thread analysis."""
 
     runs: QuotientGraph | None = None
     acts: Actions | None = None
     avoided: BoolArray | None = None
-    """Labels of steps that are not taken for ever; nothing is owed to them."""
+    """The labels that are assumed to be taken only finitely often. None of them is fair."""
     threads: Threads | None = None
 
     def holds(self, claim: Formula) -> bool:
@@ -166,23 +168,23 @@ class _AlikeProblem(Problem):
         return super().holds(claim)
 
     def is_refuted_by_chance(self, claim: Formula) -> bool:
-        return False  # a loop of representatives does not tell whether the run of the model is fair
+        return False  # a loop of representatives does not show whether the concrete run is fair
 
     def counterexample(self, claim: Formula) -> Lasso | None:
         assert self.runs is not None
-        ending, claim = without_endless_steps(claim)
-        if ending is not None:
-            self.avoided = self.valuation.steps[ending.name]
-            if not self.runs.claims.is_kept(ending) or (self.fairness.group_of_label[self.avoided] >= 0).any():
+        finite_steps, claim = without_endless_steps(claim)
+        if finite_steps is not None:
+            self.avoided = self.valuation.steps[finite_steps.name]
+            if not self.runs.claims.is_kept(finite_steps) or (self.fairness.group_of_label[self.avoided] >= 0).any():
                 raise TakesWholeGraph
         for part in conjuncts(claim):
             shape = shape_of(part)
-            if shape is None or (ending is not None and shape.trigger is not None):
+            if shape is None or (finite_steps is not None and shape.trigger is not None):
                 raise TakesWholeGraph
             self.acts = self._acts(shape, self.runs)
-            found = self.fair_part(shape)
-            if found is not None:
-                _, fair, stages = found
+            violation = self.fair_part(shape)
+            if violation is not None:
+                _, fair, stages = violation
                 assert isinstance(fair, ThreadComponents) and self.threads is not None
                 try:
                     return shortest_alike(self.runs.search, self.runs.linear, self.threads, fair, stages)
@@ -192,37 +194,37 @@ class _AlikeProblem(Problem):
 
     def components(self, arena: Arena, region: Int32Array, roots: Int64Array) -> FairComponents:
         assert self.runs is not None and self.acts is not None
-        runs, tree, names = self.runs, None, self.runs.names
-        if self.avoided is not None:  # they may be taken on the way
+        runs, tree, permutations = self.runs, None, self.runs.names
+        if self.avoided is not None:  # the prefix may still take these steps
             tree = search(arena.offsets, arena.targets, region, roots)
             roots = np.flatnonzero(tree.depth >= 0)
             is_kept = ~self.avoided[arena.labels]
             kept = np.flatnonzero(is_kept)
             offsets = np.concatenate([[0], np.cumsum(is_kept)])[arena.offsets]
             arena = replace(arena, offsets=offsets, targets=arena.targets[kept], labels=arena.labels[kept])
-            names = lambda transitions: runs.names(kept[transitions])  # noqa: E731
-        self.threads = Threads(arena, runs.search.symmetry.group.nodes, names, self.acts)
+            permutations = lambda transitions: runs.names(kept[transitions])  # noqa: E731
+        self.threads = Threads(arena, runs.search.symmetry.group.nodes, permutations, self.acts)
         return replace(self.threads.fair(region, roots), tree=tree)
 
     def _acts(self, shape: FormulaShape, runs: QuotientGraph) -> Actions:
-        """What renamings do to fairness groups, and to what has to recur."""
-        once = (shape.hold, shape.first, *([] if shape.trigger is None else [shape.trigger]))
+        """Return the action of the symmetries on the fairness groups and acceptance sets."""
+        invariants = (shape.hold, shape.first, *([] if shape.trigger is None else [shape.trigger]))
         recur = runs.claims.images_of(shape.recur)
-        if recur is None or not all(map(runs.claims.is_kept, once)):
+        if recur is None or not all(map(runs.claims.is_kept, invariants)):
             raise TakesWholeGraph
         images = {}
-        for to, own in zip(runs.search.prover.proved, recur, strict=True):
-            groups = runs.images_of_groups(to)
-            images[to] = np.concatenate([groups, groups.size + np.array(own, np.int64)])
+        for permutation, recur_image in zip(runs.search.prover.proved, recur, strict=True):
+            groups = runs.images_of_groups(permutation)
+            images[permutation] = np.concatenate([groups, groups.size + np.array(recur_image, np.int64)])
         return Actions(runs.search.symmetry.group, images)
 
 
-def without_endless_steps(claim: Formula) -> tuple[StepAtom | None, Formula]:
-    """The steps that are assumed to end, if that is all that is assumed, and what is claimed then."""
-    match claim:
+def without_endless_steps(formula: Formula) -> tuple[StepAtom | None, Formula]:
+    """Split ``FG !step -> rest`` into the step atom and ``rest``. Without such a premise, the atom is None."""
+    match formula:
         case Implies(Eventually(Always(Not(StepAtom() as steps))), rest):
             return steps, rest
         case Or(left, Eventually() as right):
-            ending, rest = without_endless_steps(left)
-            return ending, Or(rest, right)
-    return None, claim
+            finite_steps, rest = without_endless_steps(left)
+            return finite_steps, Or(rest, right)
+    return None, formula

@@ -1,7 +1,7 @@
-"""A fair run of the model itself, given fair components of representatives.
+"""Lifts a fair SCC of the quotient graph to a concrete fair lasso.
 
-A component is unfolded: a node for each member with each way in which the nodes can be named there. A fair loop in that
-closes under the same names, and so it is a loop of the model.
+The SCC is unfolded into pairs of a representative and a permutation. A fair loop in the unfolding returns with the same
+permutation, so it is a loop of the model itself.
 """
 
 from __future__ import annotations
@@ -24,19 +24,18 @@ from conclave.search.symmetry.native_symmetry import unpacked
 from conclave.search.symmetry.quotient_search import QuotientSearch
 
 MOST_NODES = 2_000_000
-"""Nodes of an unfolded component."""
 
 TRIED = 6
-"""Components that are unfolded, at most: those that are the smallest then."""
+"""SCCs are unfolded, smallest first, until this many loops are found."""
 
 
 class TooLarge(Exception):
-    """Nothing is small enough to be unfolded."""
+    """Every fair SCC exceeds ``MAX_UNFOLDED_VERTICES`` when unfolded."""
 
 
 @dataclass(frozen=True, kw_only=True)
 class QuotientLasso(Lasso):
-    """A lasso of the model, not of the graph. before: the steps before the loop; without one, the run stays there."""
+    """A lasso of concrete states. If no step follows the prefix, the run stutters."""
 
     states_of_model: NDArray[np.uint64]
     labels_of_model: NDArray[np.uint32]
@@ -45,25 +44,26 @@ class QuotientLasso(Lasso):
 
 @dataclass(frozen=True)
 class Unfolded:
-    """An unfolded component: node k of the arena is member ``k % members``; the last node is all that lies outside.
+    """The product of an SCC with its permutation group.
 
-    There the nodes of the root have been renamed by ``turns[k // members]`` before.
+    With m members, vertex k is member ``k % m`` under ``permutations[k // m]``. The last vertex stands for all states
+    outside the SCC.
     """
 
     around: Around
     turns: Sequence[Order]
     arena: Arena
 
-    def place(self, node: int) -> tuple[int, Order]:
-        """The state that a node stands for, and what the nodes are called there that have their own names at first."""
-        turn, member = divmod(node, self.around.members.size)
+    def place(self, vertex: int) -> tuple[int, Order]:
+        """Return the representative of ``vertex`` and the permutation accumulated on the way to it."""
+        index, member = divmod(vertex, self.around.members.size)
         frame: Order = tuple(self.around.frames[member].tolist())
-        return int(self.around.members[member]), then(self.turns[turn], frame)
+        return int(self.around.members[member]), then(self.turns[index], frame)
 
 
 @dataclass(frozen=True)
 class _Way:
-    """The state in which a loop begins, and the loop; none if the run ends there."""
+    """A candidate counterexample: the entry state of its loop, and the loop, which is empty if the run ends."""
 
     entry: int
     unfolded: Unfolded | None = None
@@ -71,113 +71,117 @@ class _Way:
     loop: Steps = ()
 
 
-def unfold(threads: Threads, around: Around) -> Unfolded | None:
-    """The component unfolded; None if it is too large for that."""
-    arena, members = threads.arena, around.members.astype(np.int64)
-    turns = list(all_made_of(around.turns, threads.nodes))
+def unfold(threads: Threads, scc: Around) -> Unfolded | None:
+    """Unfold an SCC, or return None if the result would be too large."""
+    arena, members = threads.arena, scc.members.astype(np.int64)
+    perms = list(all_made_of(scc.turns, threads.nodes))
     size = members.size
-    if len(turns) * size > MOST_NODES:
+    if len(perms) * size > MOST_NODES:
         return None
-    place_of = np.full(arena.nodes, -1, np.int64)
-    place_of[members] = np.arange(size)
+    member_index = np.full(arena.nodes, -1, np.int64)
+    member_index[members] = np.arange(size)
     counts = arena.offsets[members + 1] - arena.offsets[members]
     sources = np.repeat(np.arange(size), counts)
     edges = np.arange(sources.size) + np.repeat(arena.offsets[members] - (np.cumsum(counts) - counts), counts)
-    targets = place_of[arena.targets[edges]]
+    targets = member_index[arena.targets[edges]]
     inner = np.flatnonzero(targets >= 0)
-    back = threads.back(edges[inner], around.frames[sources[inner]], around.frames[targets[inner]])
-    ways, way_of = distinct(back)
-    number = {turn: k for k, turn in enumerate(turns)}
+    cycle_perms = threads.back(edges[inner], scc.frames[sources[inner]], scc.frames[targets[inner]])
+    generators, generator_of = distinct(cycle_perms)
+    index_of = {perm: k for k, perm in enumerate(perms)}
     groups = arena.fairness.groups
     group = arena.fairness.group_of_label[arena.labels[edges]]
-    frames, frame_of = distinct(around.frames)
-    seen = np.array([threads.acts(tuple(row)) for row in inverted(frames).tolist()])[frame_of]  # as from the root
-    owed = np.where(group >= 0, seen[sources, group], -1) if groups else group
-    bits = seen.shape[1] - groups
+    frames, frame_of = distinct(scc.frames)
+    to_root = np.array([threads.acts(tuple(row)) for row in inverted(frames).tolist()])[frame_of]
+    root_group = np.where(group >= 0, to_root[sources, group], -1) if groups else group
+    bits = to_root.shape[1] - groups
     accepted = [arena.node_acceptance[members] >> bit & 1 for bit in range(bits)]
-    all_targets, all_labels, acceptance = [], [], np.zeros(len(turns) * size + 1, np.int32)
-    for k, turn in enumerate(turns):
-        after = np.array([number[then(turn, tuple(way))] for way in ways.tolist()], np.int64)
-        goes_to = np.full(edges.size, len(turns) * size)
-        goes_to[inner] = after[way_of] * size + targets[inner]
-        own = threads.acts(inverse(turn))
-        all_targets.append(goes_to)
-        all_labels.append(np.where(owed >= 0, np.append(own, 0)[owed] + 1, 0))
-        for bit, has in enumerate(accepted):
-            acceptance[k * size : (k + 1) * size] |= has << (own[seen[:, groups + bit]] - groups)
-    offsets = np.concatenate([[0], np.cumsum(np.tile(counts, len(turns))), [len(turns) * edges.size]])
+    all_targets, all_labels, acceptance = [], [], np.zeros(len(perms) * size + 1, np.int32)
+    for k, perm in enumerate(perms):
+        composed = np.array([index_of[then(perm, tuple(generator))] for generator in generators.tolist()], np.int64)
+        edge_targets = np.full(edges.size, len(perms) * size)
+        edge_targets[inner] = composed[generator_of] * size + targets[inner]
+        action = threads.acts(inverse(perm))
+        all_targets.append(edge_targets)
+        all_labels.append(np.where(root_group >= 0, np.append(action, 0)[root_group] + 1, 0))
+        for bit, is_accepting in enumerate(accepted):
+            acceptance[k * size : (k + 1) * size] |= is_accepting << (action[to_root[:, groups + bit]] - groups)
+    offsets = np.concatenate([[0], np.cumsum(np.tile(counts, len(perms))), [len(perms) * edges.size]])
     initial = np.zeros(1, np.int64)
     graph = Graph.from_arrays(offsets, np.concatenate(all_targets), np.concatenate(all_labels), initial)
     fairness = Fairness.of(np.arange(groups + 1) - 1, arena.fairness.kinds)
-    return Unfolded(around, turns, Arena.of_states(graph, fairness, acceptance, required=arena.required))
+    return Unfolded(scc, perms, Arena.of_states(graph, fairness, acceptance, required=arena.required))
 
 
 def shortest_alike(
     search: QuotientSearch, linear: Resting, threads: Threads, fair: ThreadComponents, stages: Stages
 ) -> QuotientLasso:
-    """A short fair run into one of the components. Raises ``TooLarge`` where none is small enough to be unfolded.
+    """Return a short concrete lasso into one of the fair SCCs, or raise ``TooLargeToUnfold``.
 
-    linear: the graph of representatives, in which runs may rest.
+    linear: the quotient graph with stuttering edges.
     """
     depth = stages.depth(np.arange(threads.arena.nodes, dtype=np.int32)).astype(np.int64)
-    ways: list[tuple[int, _Way]] = []
+    candidates: list[tuple[int, _Way]] = []
     sizes = np.diff(fair.bounds)
-    for number in np.argsort(sizes, kind="stable").tolist():
-        members, around = fair.members(number), fair.around[number]
+    for index in np.argsort(sizes, kind="stable").tolist():
+        members, scc = fair.members(index), fair.around[index]
         if depth[members].max() < 0:
             continue
-        if around is None:
-            stays = int(members[0]) >= linear.first  # where a step is possible, which is none of the run
-            ways.append((int(depth[members[0]]) - stays, _Way(int(members[0]))))
+        if scc is None:
+            is_copy = int(members[0]) >= linear.first  # the edge to a stuttering copy is not a step
+            candidates.append((int(depth[members[0]]) - is_copy, _Way(int(members[0]))))
             continue
-        if len([way for _, way in ways if way.loop]) >= TRIED:
+        if len([candidate for _, candidate in candidates if candidate.loop]) >= TRIED:
             break
-        unfolded = unfold(threads, around)
+        unfolded = unfold(threads, scc)
         if unfolded is not None:
-            ways += _ways_into(unfolded, depth)
-    if not ways:
+            candidates += _ways_into(unfolded, depth)
+    if not candidates:
         raise TooLarge
-    return _of_model(search, linear, threads, stages, min(ways, key=lambda one: one[0])[1])
+    return _of_model(search, linear, threads, stages, min(candidates, key=lambda pair: pair[0])[1])
 
 
 def _ways_into(unfolded: Unfolded, depth: Int64Array) -> list[tuple[int, _Way]]:
-    """Fair loops, and for each how many steps it takes in all."""
+    """Return fair loops of the unfolding, each with the total length of its lasso."""
     arena = unfolded.arena
     region = np.zeros(arena.nodes, np.int32)
     region[-1] = -1
     fair = fair_components(arena, region, np.arange(arena.nodes - 1))
-    members = fair.members(0)  # all others are the same under other names
+    members = fair.members(0)  # the other SCCs are symmetric to this one
     distance = depth[unfolded.around.members[members % unfolded.around.members.size]]
-    found = []
+    candidates = []
     for start, loop in loops_in(arena, members, distance):
         entry, _ = unfolded.place(int(members[start]))
-        found.append((int(distance[start]) + len(loop), _Way(entry, unfolded, int(members[start]), loop)))
-    return found
+        candidates.append((int(distance[start]) + len(loop), _Way(entry, unfolded, int(members[start]), loop)))
+    return candidates
 
 
-def _of_model(search: QuotientSearch, linear: Resting, threads: Threads, stages: Stages, way: _Way) -> QuotientLasso:
-    """A run through representatives as one of the model."""
-    numbers = [linear.original(node) for node in stages.path(way.entry)]
-    if way.unfolded is None and len(numbers) > 1 and numbers[-1] == numbers[-2]:
-        numbers.pop()  # staying for ever is no step
+def _of_model(
+    search: QuotientSearch, linear: Resting, threads: Threads, stages: Stages, candidate: _Way
+) -> QuotientLasso:
+    """Replay a run of representatives as a run of the model."""
+    numbers = [linear.original(vertex) for vertex in stages.path(candidate.entry)]
+    if candidate.unfolded is None and len(numbers) > 1 and numbers[-1] == numbers[-2]:
+        numbers.pop()  # stuttering is not a step
     representatives = np.stack([search.quotient.state(number) for number in numbers])
-    found, steps = search.runs.through(representatives)
-    states, labels = list(found), steps.tolist()
+    prefix, steps = search.runs.through(representatives)
+    states, labels = list(prefix), steps.tolist()
     before = len(labels)
-    if way.unfolded is not None:
-        _, own = way.unfolded.place(way.start)
-        _, names = search.symmetry.canonical(np.stack(states[-1:]))
-        first = then(inverse(tuple(unpacked(names, threads.nodes)[0].tolist())), inverse(own))
+    if candidate.unfolded is not None:
+        _, start_perm = candidate.unfolded.place(candidate.start)
+        _, packed = search.symmetry.canonical(np.stack(states[-1:]))
+        first = then(inverse(tuple(unpacked(packed, threads.nodes)[0].tolist())), inverse(start_perm))
         groups = threads.acts(inverse(first))
-        for label, node in way.loop:
-            number, frame = way.unfolded.place(node)
-            wanted = search.symmetry.renamed(search.quotient.state(number), inverse(then(first, frame)))
-            owed = -1 if label == 0 else int(groups[label - 1])
-            successors, own_labels = search.runs.successors(states[-1])
-            same = (successors == wanted).all(axis=1) & (threads.arena.fairness.group_of_label[own_labels] == owed)
-            place = int(np.flatnonzero(same)[0])
-            states.append(successors[place].copy())
-            labels.append(int(own_labels[place]))
+        for label, vertex in candidate.loop:
+            number, frame = candidate.unfolded.place(vertex)
+            target = search.symmetry.renamed(search.quotient.state(number), inverse(then(first, frame)))
+            group = -1 if label == 0 else int(groups[label - 1])
+            successors, step_labels = search.runs.successors(states[-1])
+            is_match = (successors == target).all(axis=1) & (
+                threads.arena.fairness.group_of_label[step_labels] == group
+            )
+            index = int(np.flatnonzero(is_match)[0])
+            states.append(successors[index].copy())
+            labels.append(int(step_labels[index]))
     return QuotientLasso(
         initial=0,
         prefix=(),

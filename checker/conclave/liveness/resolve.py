@@ -1,4 +1,4 @@
-"""The predicates of a formula, which may be given by name or as methods of a model, as functions of the model."""
+"""Resolves the atoms of a formula, given as names or methods, to functions of the model."""
 
 from __future__ import annotations
 
@@ -13,23 +13,20 @@ from conclave.language.formula import Atom, Formula
 from conclave.language.model import Model
 
 
-def resolved(model: Model, claim: Formula) -> Formula:
-    """The same formula, every predicate of which is a function of the model.
-
-    A name means the method of the model that is called so. Raises ``UsageError`` where there is none.
-    """
-    if isinstance(claim, Atom):
-        return replace(claim, predicate=_function(model, claim))
-    return claim.rebuild(*(resolved(model, part) for part in claim.parts)) if claim.parts else claim
+def resolved(model: Model, formula: Formula) -> Formula:
+    """Attach a function to each atom. A name refers to the model's method; ``UsageError`` if there is none."""
+    if isinstance(formula, Atom):
+        return replace(formula, predicate=_function(model, formula))
+    return formula.rebuild(*(resolved(model, part) for part in formula.parts)) if formula.parts else formula
 
 
 def _function(model: Model, atom: Atom) -> Callable[..., Any]:
     if atom.predicate is not None:
         return getattr(atom.predicate, "__func__", atom.predicate)
     name = atom.name.replace(" ", "_")
-    found = getattr(type(model), name, None)
-    if inspect.isfunction(found):
-        return found
+    method = getattr(type(model), name, None)
+    if inspect.isfunction(method):
+        return method
     methods = [name for name, value in inspect.getmembers(type(model), inspect.isfunction) if not name.startswith("_")]
     close = difflib.get_close_matches(name, methods, 1)
     hint = f"did you mean {close[0]}?" if close else "write a method that returns a truth value"

@@ -1,4 +1,4 @@
-"""From fair components to a short lasso: which component, where to enter it, and the way there."""
+"""Turns fair SCCs into a short lasso, by heuristic choice of the SCC, the entry vertex and the prefix."""
 
 from __future__ import annotations
 
@@ -16,40 +16,38 @@ from conclave.liveness.shortest_paths import PathTree
 
 COMPONENTS_TRIED = 6
 STARTS_TRIED = 12
-"""How many fair components are looked into, and from how many nodes of each."""
 
 SHORTENED = 60
-"""Runs of more steps than this are not searched for parts to leave out."""
 
 PARTS_TRIED = 300
 
 SEARCHED_NODES = 400_000
-"""In large components fewer starts are tried: about so many nodes are searched for loops."""
+"""Approximate limit on SCC size times number of starts, so that large SCCs get fewer starts."""
 
 
 @dataclass(frozen=True)
 class Stages:
-    """How nodes are reached: trees of which each continues from nodes of the one before it."""
+    """A chain of shortest-path trees, each of which starts from vertices of the previous one."""
 
     trees: Sequence[PathTree]
 
-    def depth(self, nodes: Int32Array) -> Int32Array:
-        """The number of steps to each of the nodes; -1 for those that are not reached."""
-        return self.trees[-1].depth[nodes]
+    def depth(self, vertices: Int32Array) -> Int32Array:
+        """Return the distance of each vertex, or -1 if it is unreachable."""
+        return self.trees[-1].depth[vertices]
 
-    def path(self, node: int) -> list[int]:
-        """The nodes of a shortest way to ``node``."""
-        path = [node]
+    def path(self, vertex: int) -> list[int]:
+        """Return the vertices of a shortest path to ``vertex``."""
+        path = [vertex]
         for tree in reversed(self.trees):
             path = tree.path(path[0]) + path[1:]
         return path
 
 
-def shortest_lasso(arena: Arena, fair: FairComponents, stages: Stages, whole: Arena | None = None) -> Lasso:
-    """A short lasso into one of the fair components; at least one must be reached by ``stages``.
+def shortest_lasso(arena: Arena, fair: FairComponents, stages: Stages, prefix_arena: Arena | None = None) -> Lasso:
+    """Return a short lasso into one of the fair SCCs, at least one of which ``stages`` must reach.
 
-    The components that are nearest and those that are smallest are tried, from several nodes each. whole: the arena
-    on the way there, if that has more edges.
+    The nearest and the smallest SCCs are tried, from several vertices each. ``prefix_arena`` is needed if the prefix
+    may use edges that ``arena`` lacks.
     """
     depth = stages.depth(fair.nodes).astype(np.int64)
     depth[depth < 0] = np.iinfo(np.int64).max
@@ -59,30 +57,30 @@ def shortest_lasso(arena: Arena, fair: FairComponents, stages: Stages, whole: Ar
     by_depth = reached[np.argsort(nearest[reached], kind="stable")][:COMPONENTS_TRIED]
     by_size = reached[np.lexsort((nearest[reached], sizes[reached]))][:COMPONENTS_TRIED]
     best: tuple[tuple[int, int], int, Steps] | None = None
-    for number in dict.fromkeys([*by_depth.tolist(), *by_size.tolist()]):
-        if best is not None and int(nearest[number]) + 1 > best[0][0]:
+    for scc in dict.fromkeys([*by_depth.tolist(), *by_size.tolist()]):
+        if best is not None and int(nearest[scc]) + 1 > best[0][0]:
             continue
-        members = fair.members(number)
-        distance = depth[fair.bounds[number] : fair.bounds[number + 1]]
+        members = fair.members(scc)
+        distance = depth[fair.bounds[scc] : fair.bounds[scc + 1]]
         for entry, loop in loops_in(arena, members, distance):
             rank = (int(distance[entry]) + len(loop), len(loop))
             if best is None or rank < best[0]:
                 best = (rank, int(members[entry]), loop)
     assert best is not None
-    return _assemble(whole or arena, stages, best[1], best[2])
+    return _assemble(prefix_arena or arena, stages, best[1], best[2])
 
 
-def chained_lasso(arenas: Sequence[Arena], fair: FairComponents, stages: Stages, whole: Arena) -> Lasso:
-    """A lasso into the nearest fair component that goes round once for each arena; these differ in acceptance alone."""
-    place = int(np.argmin(stages.depth(fair.nodes)))
-    number = int(np.searchsorted(fair.bounds, place, side="right")) - 1
-    members, start = fair.members(number), place - int(fair.bounds[number])
+def chained_lasso(arenas: Sequence[Arena], fair: FairComponents, stages: Stages, prefix_arena: Arena) -> Lasso:
+    """Return a lasso into the nearest fair SCC that loops once per arena. The arenas differ only in acceptance."""
+    nearest = int(np.argmin(stages.depth(fair.nodes)))
+    scc = int(np.searchsorted(fair.bounds, nearest, side="right")) - 1
+    members, start = fair.members(scc), nearest - int(fair.bounds[scc])
     loop: list[tuple[int, int]] = []
     for arena in arenas:
         component = Component.of(arena, members)
         edges = LoopFinder(arena, component).greedy(start)
         loop += [(_label(component.labels[edge]), int(members[component.targets[edge]])) for edge in edges]
-    return _assemble(whole, stages, int(members[start]), tuple(loop))
+    return _assemble(prefix_arena, stages, int(members[start]), tuple(loop))
 
 
 def loops_in(
@@ -90,26 +88,26 @@ def loops_in(
     members: Int32Array,
     distance: Int64Array,
 ) -> list[tuple[int, Steps]]:
-    """Fair loops in one component: the place of the first node in ``members``, and the steps."""
+    """Return some fair loops of one SCC, each as the index of its entry in ``members`` and its steps."""
     first = int(members[0])
     if members.size == 1 and arena.offsets[first] == arena.offsets[first + 1]:
         return [(0, ((STUTTER, first),))]
     component = Component.of(arena, members)
     finder = LoopFinder(arena, component)
-    near = np.argsort(distance, kind="stable")
-    each = max(1, min(STARTS_TRIED, SEARCHED_NODES // members.size) // 2)
-    spread = near[np.linspace(0, near.size - 1, each, dtype=np.int64)]
-    starts = dict.fromkeys([*near[:each].tolist(), *spread.tolist()])
-    found = []
+    by_distance = np.argsort(distance, kind="stable")
+    half = max(1, min(STARTS_TRIED, SEARCHED_NODES // members.size) // 2)
+    spread = by_distance[np.linspace(0, by_distance.size - 1, half, dtype=np.int64)]
+    starts = dict.fromkeys([*by_distance[:half].tolist(), *spread.tolist()])
+    loops = []
     for start in starts:
         loop = finder.loop(start)
-        # a loop can be entered anywhere: where the way to it is shortest
+        # Rotate the loop so that it starts at its nearest vertex.
         entries = [component.source(edge) for edge in loop]
-        turn = min(range(len(loop)), key=lambda k: int(distance[entries[k]]))
-        loop = loop[turn:] + loop[:turn]
+        shift = min(range(len(loop)), key=lambda k: int(distance[entries[k]]))
+        loop = loop[shift:] + loop[:shift]
         steps = tuple((_label(component.labels[edge]), int(members[component.targets[edge]])) for edge in loop)
-        found.append((entries[turn], steps))
-    return found
+        loops.append((entries[shift], steps))
+    return loops
 
 
 def _label(label: int | np.uint32) -> int:
@@ -117,35 +115,32 @@ def _label(label: int | np.uint32) -> int:
 
 
 def _assemble(arena: Arena, stages: Stages, entry: int, loop: Steps) -> Lasso:
-    nodes = stages.path(entry)
-    prefix = _steps(arena, nodes)
-    run = Lasso(arena.state(nodes[0]), prefix, tuple((label, arena.state(node)) for label, node in loop))
+    vertices = stages.path(entry)
+    prefix = _steps(arena, vertices)
+    run = Lasso(arena.state(vertices[0]), prefix, tuple((label, arena.state(vertex)) for label, vertex in loop))
     return folded(run)
 
 
-def _steps(arena: Arena, nodes: list[int]) -> Steps:
-    """Labels and states of the steps along a path of nodes."""
+def _steps(arena: Arena, vertices: list[int]) -> Steps:
+    """Return the label and target state of each edge along a path."""
     steps = []
-    for node, after in pairwise(nodes):
-        first, last = int(arena.offsets[node]), int(arena.offsets[node + 1])
-        edge = first + int(np.flatnonzero(arena.targets[first:last] == after)[0])
-        steps.append((_label(arena.labels[edge]), arena.state(after)))
+    for vertex, successor in pairwise(vertices):
+        first, last = int(arena.offsets[vertex]), int(arena.offsets[vertex + 1])
+        edge = first + int(np.flatnonzero(arena.targets[first:last] == successor)[0])
+        steps.append((_label(arena.labels[edge]), arena.state(successor)))
     return tuple(steps)
 
 
-def path_along(graph: Graph, nodes: list[int]) -> Path:
-    """The run through these states."""
+def path_along(graph: Graph, vertices: list[int]) -> Path:
+    """Return the run that visits the given states in order."""
     steps = []
-    for state, after in pairwise(nodes):
-        steps.append(next((label, target) for label, target in graph.successors(state) if target == after))
-    return Path(nodes[0], tuple(steps))
+    for state, successor in pairwise(vertices):
+        steps.append(next((label, target) for label, target in graph.successors(state) if target == successor))
+    return Path(vertices[0], tuple(steps))
 
 
 def shortened(lasso: Lasso, is_counterexample: Callable[[Lasso], bool]) -> Lasso:
-    """A part of the same run that is a counterexample too, and shorter; or the lasso itself.
-
-    What lies between two visits of a state is left out, or taken as the loop.
-    """
+    """Shorten a counterexample by cutting out the part between two visits of a state, or making it the loop."""
     steps = (*lasso.prefix, *lasso.loop)
     if len(steps) > SHORTENED:
         return lasso

@@ -1,4 +1,4 @@
-"""Common formulas that need no automaton: their violation is a way to a trigger, then a fair component."""
+"""Recognizes common LTL formulas that need no automaton: a violation is a path to a trigger, then a fair SCC."""
 
 from __future__ import annotations
 
@@ -10,15 +10,15 @@ from conclave.language.negation_normal_form import All, Literal, Normal, Some, T
 from conclave.language.patterns import Pattern, patterns_of
 
 MOST_SETS = 30
-"""Acceptance sets are bits of 32."""
+"""Acceptance sets are stored as bits of an int32."""
 
 
 @dataclass(frozen=True)
 class FormulaShape:
-    """What a violating run looks like; every part is a formula about one state.
+    """The violations of a formula, described by state formulas.
 
-    It starts in a state with ``first``, reaches a state with ``trigger`` (None: the initial state is one),
-    and from there on ``hold`` is true for ever, and each of ``recur`` again and again.
+    A violating run starts in ``first`` and reaches ``trigger`` (at once, if that is None). From there on, ``hold`` is
+    always true, and each formula in ``recur`` is true infinitely often.
     """
 
     trigger: Formula | None
@@ -28,24 +28,24 @@ class FormulaShape:
 
     @property
     def is_over_at_trigger(self) -> bool:
-        """Whether the trigger refutes the formula, however the run goes on."""
+        """Whether reaching the trigger refutes the formula, however the run continues."""
         return self.trigger is not None and self.hold == TRUE and not self.recur
 
 
-def conjuncts(claim: Formula) -> list[Formula]:
-    """The parts that must hold each by itself."""
-    match claim:
+def conjuncts(formula: Formula) -> list[Formula]:
+    """Split a formula into conjuncts, distributing ``always`` over conjunction."""
+    match formula:
         case And(left, right):
             return conjuncts(left) + conjuncts(right)
         case Always(And(left, right)):
             return conjuncts(Always(left)) + conjuncts(Always(right))
         case _:
-            return [claim]
+            return [formula]
 
 
-def shape_of(claim: Formula) -> FormulaShape | None:
-    """The shape of exactly the runs that violate a formula, or None if it takes an automaton."""
-    violation = normal(claim, positive=False)
+def shape_of(formula: Formula) -> FormulaShape | None:
+    """Return the shape of exactly the runs that violate ``formula``, or None if it needs an automaton."""
+    violation = normal(formula, positive=False)
     match patterns_of(violation):
         case []:
             return FormulaShape(None, TRUE, first=FALSE)
@@ -55,7 +55,7 @@ def shape_of(claim: Formula) -> FormulaShape | None:
                 shape = FormulaShape(None, hold, recur, _all(first))
             else:
                 shape = FormulaShape(_all(trigger + within + lasting), hold)
-            # The shape may say less than the formula. It counts only if its own formula is the same.
+            # The shape may lose information, so accept it only if it translates back to the same formula.
             forever = Always(_joined(And, [shape.hold, *map(Eventually, shape.recur)]))
             meaning = shape.first & forever if shape.trigger is None else Eventually(_all(trigger) & forever)
             return shape if normal(meaning) == violation else None
@@ -76,6 +76,6 @@ def _formula(state: Normal) -> Formula:
 
 
 def _joined(operator: type[And | Or], parts: Sequence[Formula]) -> Formula:
-    """The parts as a balanced tree, since a chain of thousands would overflow the stack."""
+    """Join ``parts`` in a balanced tree, since a chain of thousands would overflow the stack."""
     half = len(parts) // 2
     return operator(_joined(operator, parts[:half]), _joined(operator, parts[half:])) if half else parts[0]

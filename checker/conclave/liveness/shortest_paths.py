@@ -1,4 +1,4 @@
-"""Shortest paths by number of steps."""
+"""Unweighted shortest paths, by breadth-first search from several sources."""
 
 from __future__ import annotations
 
@@ -13,22 +13,20 @@ from conclave.liveness.kernels_ways import search_breadth_first
 
 @dataclass(frozen=True)
 class PathTree:
-    """The outcome of a breadth-first search.
+    """A breadth-first search tree.
 
-    depth: int32 (nodes): steps from the nearest source, plus what that source started with; -1 if not
-    reached.
-    parent: int32 (nodes): the node before on a shortest path; -1 for sources. Of nodes that are not reached it is
-    anything.
+    depth: the distance of each vertex from the nearest source, plus that source's start depth; -1 if unreached.
+    parent: the predecessor on a shortest path; -1 for a source, and undefined if unreached.
     """
 
     depth: Int32Array
     parent: Int32Array
 
-    def path(self, node: int) -> list[int]:
-        """The nodes of a shortest path from a source to ``node``, both included."""
-        path = [node]
-        while (before := int(self.parent[path[-1]])) >= 0:
-            path.append(before)
+    def path(self, vertex: int) -> list[int]:
+        """Return the vertices of a shortest path from a source to ``vertex``, both included."""
+        path = [vertex]
+        while (parent := int(self.parent[path[-1]])) >= 0:
+            path.append(parent)
         return path[::-1]
 
 
@@ -39,18 +37,15 @@ def search(
     sources: Int64Array,
     start: Int32Array | None = None,
 ) -> PathTree:
-    """Search breadth first from ``sources`` inside of the region of each source.
-
-    start: int32, for each source the depth that it starts with (0 if not given).
-    """
+    """Search from ``sources``, each within its region. ``start`` gives their initial depths, 0 by default."""
     if start is None:
         start = np.zeros(sources.size, np.int32)
     else:
         by_depth = np.argsort(start, kind="stable")
         sources, start = sources[by_depth], start[by_depth]
-    nodes = offsets.size - 1
-    depth = np.full(nodes, -1, np.int32)
-    parent, queue = np.empty((2, nodes), np.int32)
+    vertices = offsets.size - 1
+    depth = np.full(vertices, -1, np.int32)
+    parent, queue = np.empty((2, vertices), np.int32)
     graph = (offsets, targets, region)
     call(search_breadth_first, *graph, sources, start, sources.size, depth, parent, queue)
     return PathTree(depth, parent)

@@ -1,4 +1,4 @@
-"""Names of steps as formulas have them: ``crash``, ``crash(i=0)``, ``on_vote(i=1) or on_vote(i=2)``."""
+"""Parses the step names in formulas: ``crash``, ``crash(i=0)``, ``on_vote(i=1) or on_vote(i=2)``."""
 
 from __future__ import annotations
 
@@ -17,18 +17,17 @@ from conclave.language.steps import Argument
 from conclave.language.types import IntType, Type
 
 _MOST_VALUES = 100_000
-"""The values of a larger type are not listed to check a name."""
+"""Arguments of a larger type are not validated."""
 
 
 @dataclass(frozen=True)
 class StepName:
-    """A rule, and the arguments that are asked for, as text."""
+    """A pattern for steps: a rule, and the required values of some arguments, as text."""
 
     rule: str
     wanted: tuple[tuple[str, str], ...]
 
     def matches(self, rule: str, arguments: Sequence[Argument]) -> bool:
-        """Whether a step of this rule with these arguments is meant."""
         if rule != self.rule:
             return False
         shown = {argument.name: argument.type.show(argument.value) for argument in arguments}
@@ -36,16 +35,16 @@ class StepName:
 
 
 def step_names(model: Model, text: str) -> tuple[StepName, ...]:
-    """The names that the text of a step in a formula stands for, any of which will do.
+    """Parse the alternatives of a step name.
 
-    Raises ``UsageError`` for a rule, an argument or a value that the model does not have, and for the message of a
-    FIFO link, which the number of a step does not tell.
+    Raise ``UsageError`` for an unknown rule, argument or value, and for the message of a FIFO link, which labels do not
+    encode.
     """
     return tuple(_one(model, part.strip()) for part in text.split(OR))
 
 
 def is_named(model: Model, text: str, rule: str, arguments: Sequence[Argument]) -> bool:
-    """Whether a name in a formula means a step of this rule with these arguments; raises as ``step_names`` does."""
+    """Return whether ``text`` matches a step of ``rule`` with these arguments."""
     return any(name.matches(rule, arguments) for name in step_names(model, text))
 
 
@@ -60,11 +59,11 @@ def _one(model: Model, text: str) -> StepName:
         raise UsageError(f"step('{text}'): there is no rule {match[1]}; {hint}")
     rule = rules[match[1]]
     allowed = _arguments(model, rule)
-    wanted: list[tuple[str, str]] = []
+    required: list[tuple[str, str]] = []
     for part in filter(None, (part.strip() for part in _split(match[2] or ""))):
         name, equals, value = (piece.strip() for piece in part.partition("="))
         if not equals or name not in allowed:
-            listed = ", ".join(f"{one}=..." for one in allowed) or "none"
+            listed = ", ".join(f"{argument}=..." for argument in allowed) or "none"
             raise UsageError(f"step('{text}'): {part} does not fit {rule.name}; the arguments to ask for are: {listed}")
         if counters_in(allowed[name]):
             raise UsageError(
@@ -74,10 +73,10 @@ def _one(model: Model, text: str) -> StepName:
         values = _values_of(rule, name, allowed[name])
         if values is not None and value not in values and not _may_grow_to(allowed[name], value):
             raise UsageError(f"step('{text}') matches no step: {name} is never {value}; {_suggestion(value, values)}")
-        if dict(wanted).get(name, value) != value:
+        if dict(required).get(name, value) != value:
             raise UsageError(f"step('{text}') gives {name} two values; for either, give step(...) two names")
-        wanted.append((name, value))
-    return StepName(rule.name, tuple(wanted))
+        required.append((name, value))
+    return StepName(rule.name, tuple(required))
 
 
 def _split(arguments: str) -> list[str]:
@@ -92,25 +91,27 @@ def _split(arguments: str) -> list[str]:
     return parts
 
 
-def _values_of(rule: Rule, name: str, of: Type) -> Collection[str] | None:
+def _values_of(rule: Rule, name: str, value_type: Type) -> Collection[str] | None:
     """Return the values of an argument as traces show them, or None if there are too many."""
     if rule.network is not None and rule.receivers is not None and name == rule.message_names[0]:
-        return [of.show(node) for node in of.values() if node in rule.receivers]
+        return [value_type.show(node) for node in value_type.values() if node in rule.receivers]
     for parameter in rule.parameters:
         if parameter.name == name and parameter.probabilities:
-            return [of.show(value) for value in parameter.values()]
-    if of.size > _MOST_VALUES:
+            return [value_type.show(value) for value in parameter.values()]
+    if value_type.size > _MOST_VALUES:
         return None
-    return [of.show(value) for value in of.values()] if of.size < 50 else _shown_values(of)
+    return (
+        [value_type.show(value) for value in value_type.values()] if value_type.size < 50 else _shown_values(value_type)
+    )
 
 
 @lru_cache(maxsize=16)
-def _shown_values(of: Type) -> Collection[str]:
-    return dict.fromkeys(map(of.show, of.values()))
+def _shown_values(value_type: Type) -> Collection[str]:
+    return dict.fromkeys(map(value_type.show, value_type.values()))
 
 
-def _may_grow_to(of: Type, value: str) -> bool:
-    """Tell whether a type holds an ``int``, whose range is only as wide as needed, and the value is of its form."""
+def _may_grow_to(value_type: Type, value: str) -> bool:
+    """Return whether ``value`` could occur once the ``int`` ranges of open size in the type are widened."""
 
     def is_open(part: object) -> bool:
         inner = [*getattr(part, "types", ()), getattr(part, "of", None)]
@@ -119,7 +120,7 @@ def _may_grow_to(of: Type, value: str) -> bool:
     def form(text: str) -> str:
         return re.sub(r"(?<!\w)-?[1-9]\d*", "0", text)
 
-    return is_open(of) and form(value) in map(form, _shown_values(of))
+    return is_open(value_type) and form(value) in map(form, _shown_values(value_type))
 
 
 def _suggestion(value: str, values: Collection[str]) -> str:
@@ -131,10 +132,10 @@ def _suggestion(value: str, values: Collection[str]) -> str:
 
 
 def _arguments(model: Model, rule: Rule) -> dict[str, Type]:
-    """The arguments that the number of a step tells, with their types."""
-    own = {parameter.name: parameter.type for parameter in rule.parameters}
+    """Return the type of each argument that a label encodes."""
+    parameters = {parameter.name: parameter.type for parameter in rule.parameters}
     if rule.network is None:
-        return own
+        return parameters
     links = model.networks[rule.network]
-    by_number = 2 if links.order is Order.FIFO else 3
-    return dict(zip(rule.message_names[:by_number], (links.node, links.node, links.carries), strict=False)) | own
+    encoded = 2 if links.order is Order.FIFO else 3
+    return dict(zip(rule.message_names[:encoded], (links.node, links.node, links.carries), strict=False)) | parameters

@@ -1,10 +1,9 @@
-"""States in which nothing has to happen: a run may stay there for ever.
+"""Adds stuttering edges to idle states, in which a run may stay forever.
 
-A step to which no fairness is owed (a fault, a rule with ``fair=None``) may happen but never must. In a state in which
-only such steps are possible, a run may therefore take none, for ever. In a state graph every state that has
-transitions is left by every run, so the choice to stay has to be put in: either as a transition to a copy of the state
-that has none (right for linear time: who stays, stays for ever), or as a transition to itself (right for
-branching time, where what can be reached from the state must not change).
+A state is *idle* if it enables only steps without fairness (faults, rules with ``fair=None``). A run need not take any
+of them, but the graph algorithms leave every state that has transitions, so staying must be an explicit edge. For LTL
+it leads to a terminal copy of the state, which makes the choice final. For CTL it is a self-loop, which preserves
+reachability.
 """
 
 from __future__ import annotations
@@ -21,10 +20,11 @@ from conclave.liveness.kernels_runs import find_idle_states, insert_edges
 
 @dataclass(frozen=True)
 class Resting:
-    """A graph in which runs may stay where nothing has to happen.
+    """A graph with a stuttering edge in each idle state.
 
-    fairness: as before, with one label more, to which nothing is owed. idle: the states in question, ascending.
-    label: the label of staying. copies: whether the k-th of them has a copy, the state ``first + k``.
+    fairness: the original constraints, extended by the stuttering ``label``, which is in no group.
+    idle: the idle states, in ascending order.
+    copies: whether the k-th idle state has a terminal copy, numbered ``first + k``.
     """
 
     graph: Graph
@@ -35,63 +35,63 @@ class Resting:
     copies: bool
 
     def original(self, state: int) -> int:
-        """The state that a copy is one of; any other state itself."""
+        """Map a copy to its idle state, and any other state to itself."""
         return int(self.idle[state - self.first]) if state >= self.first else state
 
     def extended(self, values: BoolArray) -> BoolArray:
-        """What a predicate is in all states, copies included, given what it is in the others."""
+        """Extend a mask over the original states to the copies."""
         return np.concatenate([values, values[self.idle]]) if self.copies and self.idle.size else values
 
     def with_label(self, values: BoolArray) -> BoolArray:
-        """What the name of a step is for all labels; staying is no step."""
+        """Extend a mask over the original labels to the stuttering label, which matches no step."""
         return np.append(values, False)
 
 
 def restless(graph: Graph, fairness: Fairness) -> Resting:
-    """The graph as it is, for what is only about reaching states."""
+    """Wrap the graph unchanged, for pure reachability formulas."""
     label = int(fairness.group_of_label.size)
-    more = Fairness(np.append(fairness.group_of_label, np.int32(-1)), fairness.kinds)
-    return Resting(graph, more, np.empty(0, np.int64), label, graph.states, False)
+    extended = Fairness(np.append(fairness.group_of_label, np.int32(-1)), fairness.kinds)
+    return Resting(graph, extended, np.empty(0, np.int64), label, graph.states, False)
 
 
 def resting(graph: Graph, fairness: Fairness, copies: bool) -> Resting:
-    """The graph with the choice to stay put in, by copies or by transitions of a state to itself."""
+    """Add the stuttering edges: to terminal copies if ``copies``, otherwise as self-loops."""
     plain = restless(graph, fairness)
-    label, more = plain.label, plain.fairness
+    label, extended = plain.label, plain.fairness
     idle = idle_states(graph.offsets, graph.labels, fairness.group_of_label)
     states = graph.states
     if not idle.size:
         return plain
-    goes_to = np.arange(states, states + idle.size, dtype=np.uint32) if copies else idle.astype(np.uint32)
+    new_targets = np.arange(states, states + idle.size, dtype=np.uint32) if copies else idle.astype(np.uint32)
     arrays = inserted(
-        graph.offsets, graph.targets, graph.labels, idle, goes_to, label, states + (idle.size if copies else 0)
+        graph.offsets, graph.targets, graph.labels, idle, new_targets, label, states + (idle.size if copies else 0)
     )
-    return Resting(Graph(*arrays, graph.initial), more, idle, label, states, copies)
+    return Resting(Graph(*arrays, graph.initial), extended, idle, label, states, copies)
 
 
 def idle_states(offsets: Int64Array, labels: UInt32Array, group_of_label: Int32Array) -> Int64Array:
-    """The states with transitions of which none belongs to a fairness group."""
+    """Return the non-terminal states that enable no fairness group."""
     graph = (offsets, labels, np.ascontiguousarray(group_of_label, np.int32), offsets.size - 1)
-    found = np.empty(0, np.int64)
-    count = call(find_idle_states, *graph, found, 0)
+    idle = np.empty(0, np.int64)
+    count = call(find_idle_states, *graph, idle, 0)
     if count:
-        found = np.empty(count, np.int64)
-        call(find_idle_states, *graph, found, count)
-    return found
+        idle = np.empty(count, np.int64)
+        call(find_idle_states, *graph, idle, count)
+    return idle
 
 
 def inserted(
     offsets: Int64Array,
     targets: UInt32Array,
     labels: UInt32Array,
-    where: Int64Array,
-    goes_to: UInt32Array,
+    sources: Int64Array,
+    new_targets: UInt32Array,
     label: int,
     states: int,
 ) -> tuple[Int64Array, UInt32Array, UInt32Array]:
-    """Offsets, targets and labels with one transition more, the last, in each state of ``where`` (ascending)."""
-    more_offsets = np.empty(states + 1, np.int64)
-    more_targets, more_labels = np.empty((2, targets.size + where.size), np.uint32)
+    """Return the offsets, targets and labels after appending one edge to each of the ascending ``sources``."""
+    out_offsets = np.empty(states + 1, np.int64)
+    out_targets, out_labels = np.empty((2, targets.size + sources.size), np.uint32)
     graph = (offsets, offsets.size - 1, targets, labels)
-    call(insert_edges, *graph, where, where.size, goes_to, label, states, more_offsets, more_targets, more_labels)
-    return more_offsets, more_targets, more_labels
+    call(insert_edges, *graph, sources, sources.size, new_targets, label, states, out_offsets, out_targets, out_labels)
+    return out_offsets, out_targets, out_labels

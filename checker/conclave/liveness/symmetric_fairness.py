@@ -1,10 +1,20 @@
-"""Fair components among representatives, where nodes change their names on the way.
+"""Finds the fair SCCs of a quotient graph, whose edges permute the nodes (processes).
 
-A step out of a representative leads to a state that is renamed at once, so that a rule instance of the model has other
-names from state to state. In each component all names are therefore told as seen from one of its states, its *root*.
-Still, a way around may bring one back to the root under other names. Instances that become each other so are one
-*thread*: a run that goes round again and again in all ways meets everywhere all that is met anywhere on the thread.
-(E. A. Emerson, A. P. Sistla, *Utilizing symmetry when model checking under fairness assumptions*, TOPLAS 19(4), 1997.)
+Every successor is permuted to its representative, so one fairness group has different numbers in different states. In
+each SCC we therefore translate all groups to the numbering of one state, the *root*. The cycles through the root
+generate a permutation group, and an orbit of fairness groups under it is a *thread*. A run that takes all cycles
+infinitely often treats all members of a thread equally, so fairness can be decided per thread (E. A. Emerson, A. P.
+Sistla, *Utilizing symmetry when model checking under fairness assumptions*, TOPLAS 19(4), 1997).
+
+Example: two nodes pass a token with ``give(i)``, and each always enables a weakly fair ``log(i)``, which leaves the SCC
+unless node i holds the token. The quotient has one state, in which node 0 is the holder:
+
+    root --give(0), then swap the nodes--> root
+    root --log(0)--> root
+
+``log(1)`` is always enabled and never taken inside the SCC, which looks unfair. But the swap puts ``log(0)`` and
+``log(1)`` into one thread, and that thread is taken. Indeed, the model has the fair loop ``log(0) give(0) log(1)
+give(1)``.
 """
 
 from __future__ import annotations
@@ -23,19 +33,20 @@ from conclave.liveness.graph import BoolArray, Int32Array, Int64Array
 from conclave.liveness.shortest_paths import search
 
 Names = NDArray[np.uint8]
-"""A renaming in each row: node k is called ``row[k]``."""
+"""One permutation per row, which maps node k to ``row[k]``."""
 
 Order = tuple[int, ...]
 
 CHUNK = 1 << 20
-"""Transitions that are looked at together."""
+"""Number of transitions that are processed in one batch."""
 
 
 @dataclass(frozen=True)
 class Around:
-    """A fair component. frames: for each member, what the nodes of its root are called there.
+    """A fair SCC with its permutations.
 
-    turns: what they may be called when one comes back to the root; all that can be made of these, too.
+    frames: for each member, the permutation along a path from the root to it.
+    generators: the permutations of cycles through the root, which generate the SCC's group.
     """
 
     members: Int32Array
@@ -45,17 +56,18 @@ class Around:
 
 @dataclass(frozen=True)
 class ThreadComponents(FairComponents):
-    """Fair components, each with the names in it; None for a state without steps."""
+    """Fair SCCs with their annotations. A terminal state has None."""
 
     around: tuple[Around | None, ...] = ()
 
 
 @dataclass(frozen=True)
 class Threads:
-    """Looks for fair components of an arena whose nodes are the states of a graph.
+    """The fair-SCC search on a quotient graph.
 
-    nodes: how many have names. names: what they are called after given transitions. acts: what becomes of numbers in a
-    renaming, which are fairness groups, and behind these the bits of acceptance sets.
+    nodes: the number of permuted processes.
+    permutations: returns the permutation of each given edge.
+    action: returns how a permutation maps the *requirements*: the fairness groups, then the acceptance sets.
     """
 
     arena: Arena
@@ -64,173 +76,177 @@ class Threads:
     acts: Callable[[Order], Int64Array]
 
     def fair(self, region: Int32Array, roots: Int64Array) -> ThreadComponents:
-        """All fair components that can be reached from ``roots`` without leaving the region of the root."""
+        """Return all fair SCCs that are reachable from ``roots`` without leaving the root's region."""
         arena = self.arena
-        left, _ = peeled(arena, region)
-        ends = accepted_ends(arena, region)
-        if ends.size:
-            ends = ends[search(arena.offsets, arena.targets, region, roots).depth[ends] >= 0]
-        found: list[Around] = []
-        while left != 0 and roots.size:
+        core_size, _ = peeled(arena, region)
+        terminals = accepted_ends(arena, region)
+        if terminals.size:
+            terminals = terminals[search(arena.offsets, arena.targets, region, roots).depth[terminals] >= 0]
+        sccs: list[Around] = []
+        while core_size != 0 and roots.size:
             component, order, bounds = strong_components(arena.offsets, arena.targets, region, roots)
-            some, region = _Components(self, component, order, bounds).judged()
-            found += some
+            fair, region = _Components(self, component, order, bounds).judged()
+            sccs += fair
             roots = np.flatnonzero(region >= 0)
-        sizes = [0, *[1] * ends.size, *(one.members.size for one in found)]
-        members = np.concatenate([ends.astype(np.int32), *(one.members for one in found)])
-        return ThreadComponents(members, np.cumsum(sizes), None, (*[None] * ends.size, *found))
+        sizes = [0, *[1] * terminals.size, *(scc.members.size for scc in sccs)]
+        members = np.concatenate([terminals.astype(np.int32), *(scc.members for scc in sccs)])
+        return ThreadComponents(members, np.cumsum(sizes), None, (*[None] * terminals.size, *sccs))
 
     def back(self, edges: Int64Array, sources: Names, targets: Names) -> Names:
-        """What the nodes of the root are called when one goes there, over a transition and back.
-
-        sources, targets: the frames at both ends of each transition.
-        """
+        """For each edge, compose the frame of its source, its own permutation, and the inverse frame of its target."""
         return _then(_then(sources, self.names(edges)), inverted(targets))
 
 
 class _Components:
-    """The components of a region that have cycles, numbered from 0."""
+    """The SCCs of a region that contain a cycle, renumbered from 0."""
 
     def __init__(self, threads: Threads, component: Int32Array, order: Int32Array, bounds: Int32Array) -> None:
         self.threads, self.arena = threads, threads.arena
         sources = np.repeat(np.arange(self.arena.nodes), np.diff(self.arena.offsets))
-        own = component[sources]
-        is_inner = (own == component[self.arena.targets]) & (own >= 0)
-        is_cyclic = np.zeros(bounds.size, np.bool_)  # the last one stands for no component
-        is_cyclic[own[is_inner]] = True
+        source_scc = component[sources]
+        is_inner = (source_scc == component[self.arena.targets]) & (source_scc >= 0)
+        is_cyclic = np.zeros(bounds.size, np.bool_)  # the last entry stands for SCC -1
+        is_cyclic[source_scc[is_inner]] = True
         self.component = np.where(is_cyclic, np.cumsum(is_cyclic) - 1, -1)[component]
-        """For each node its component, or -1."""
+        """The SCC of each vertex, or -1."""
         self.members = [order[bounds[k] : bounds[k + 1]] for k in np.flatnonzero(is_cyclic)]
         self.count = len(self.members)
-        self.edges = np.flatnonzero(is_cyclic[own])
-        """The transitions out of their states, and of each the source, and whether it stays in the component."""
+        self.edges = np.flatnonzero(is_cyclic[source_scc])
+        """The edges that start in these SCCs. ``sources`` and ``is_inner`` are parallel to this array."""
         self.sources, self.is_inner = sources[self.edges], is_inner[self.edges]
 
     def judged(self) -> tuple[list[Around], Int32Array]:
-        """The fair ones, and a region in which to look on for others."""
+        """Return the fair SCCs, and the regions to decompose again for strong fairness."""
         region = np.full(self.arena.nodes, -1, np.int32)
         if not self.edges.size:
             return [], region
         frames = self._frames()
-        turns = self._turns(frames)
+        generators = self._turns(frames)
         thread_of = np.tile(np.arange(self.threads.acts(tuple(range(self.threads.nodes))).size), (self.count, 1))
-        for number, ways in turns.items():
-            thread_of[number] = _joined(thread_of.shape[1], map(self.threads.acts, ways))
-        is_fair, is_left = self._fair(frames, thread_of)
-        is_open = np.zeros(self.count, np.bool_)
-        is_open[self.component[is_left]] = True
-        found = []
-        for number in np.flatnonzero(is_fair).tolist():
-            members = self.members[number]
-            if is_open[number]:
-                stay = members[~is_left[members]]
-                region[stay] = number
+        for scc, perms in generators.items():
+            thread_of[scc] = _joined(thread_of.shape[1], map(self.threads.acts, perms))
+        is_fair, is_removed = self._fair(frames, thread_of)
+        is_undecided = np.zeros(self.count, np.bool_)
+        is_undecided[self.component[is_removed]] = True
+        fair = []
+        for scc in np.flatnonzero(is_fair).tolist():
+            members = self.members[scc]
+            if is_undecided[scc]:
+                kept = members[~is_removed[members]]
+                region[kept] = scc
             else:
-                found.append(Around(members, frames[members], tuple(turns.get(number, ()))))
-        return found, region
+                fair.append(Around(members, frames[members], tuple(generators.get(scc, ()))))
+        return fair, region
 
     def _frames(self) -> Names:
-        """For each node what the nodes of its root are called there, after a shortest way."""
+        """Return, for each vertex, the permutation along a shortest path from the root of its SCC."""
         arena, inner = self.arena, self.edges[self.is_inner]
         sources, targets = self.sources[self.is_inner], arena.targets[inner]
-        roots = np.array([some[0] for some in self.members], np.int64)
+        roots = np.array([members[0] for members in self.members], np.int64)
         tree = search(arena.offsets, arena.targets, self.component.astype(np.int32), roots)
         edge_to = np.zeros(arena.nodes, np.int64)
-        leads = (tree.parent[targets] == sources) & (tree.depth[targets] > 0)
-        edge_to[targets[leads]] = inner[leads]
+        is_tree_edge = (tree.parent[targets] == sources) & (tree.depth[targets] > 0)
+        edge_to[targets[is_tree_edge]] = inner[is_tree_edge]
         frames = np.tile(np.arange(self.threads.nodes, dtype=np.uint8), (arena.nodes, 1))
         by_depth = np.argsort(tree.depth, kind="stable")
         starts = np.searchsorted(tree.depth[by_depth], np.arange(1, int(tree.depth.max()) + 2))
         for begin, end in pairwise(starts.tolist()):
-            nodes = by_depth[begin:end]
-            frames[nodes] = _then(frames[tree.parent[nodes]], self.threads.names(edge_to[nodes]))
+            level = by_depth[begin:end]
+            frames[level] = _then(frames[tree.parent[level]], self.threads.names(edge_to[level]))
         return frames
 
     def _turns(self, frames: Names) -> dict[int, list[Order]]:
-        """For each component under which other names its transitions bring one back to the root."""
-        every, sources = self.edges[self.is_inner], self.sources[self.is_inner]
-        found: dict[int, dict[Order, None]] = {}
-        for begin in range(0, every.size, CHUNK):
-            inner, at = every[begin : begin + CHUNK], sources[begin : begin + CHUNK]
-            back = self.threads.back(inner, frames[at], frames[self.arena.targets[inner]])
-            differs = (back != np.arange(self.threads.nodes)).any(axis=1)
-            rows, which = distinct(back[differs])
-            turns = [tuple(row) for row in rows.tolist()]
-            pairs = np.unique(self.component[at[differs]] * (len(turns) + 1) + which)
-            for number, turn in zip(*np.divmod(pairs, len(turns) + 1), strict=True):
-                found.setdefault(int(number), {})[turns[turn]] = None
-        return {number: list(turns) for number, turns in found.items()}
+        """Return, for each SCC, the distinct non-identity permutations of the cycles that its edges close."""
+        inner_edges, sources = self.edges[self.is_inner], self.sources[self.is_inner]
+        by_scc: dict[int, dict[Order, None]] = {}
+        for begin in range(0, inner_edges.size, CHUNK):
+            inner, at_source = inner_edges[begin : begin + CHUNK], sources[begin : begin + CHUNK]
+            cycles = self.threads.back(inner, frames[at_source], frames[self.arena.targets[inner]])
+            differs = (cycles != np.arange(self.threads.nodes)).any(axis=1)
+            rows, perm_of_edge = distinct(cycles[differs])
+            perms = [tuple(row) for row in rows.tolist()]
+            pairs = np.unique(self.component[at_source[differs]] * (len(perms) + 1) + perm_of_edge)
+            for scc, perm in zip(*np.divmod(pairs, len(perms) + 1), strict=True):
+                by_scc.setdefault(int(scc), {})[perms[perm]] = None
+        return {scc: list(perms) for scc, perms in by_scc.items()}
 
     def _fair(self, frames: Names, thread_of: Int64Array) -> tuple[BoolArray, BoolArray]:
-        """Which components may be fair; and nodes that have to be left for that, since a strong thread is enabled."""
+        """Return which SCCs may be fair, and which vertices enable a starved, strongly fair thread."""
         arena, fairness, component = self.arena, self.arena.fairness, self.component
         size, groups = thread_of.shape[1], fairness.groups
-        used = np.concatenate(self.members)
-        names, frame_of = distinct(frames[used])
-        seen = np.array([self.threads.acts(tuple(row)) for row in inverted(names).tolist()])
-        at = np.zeros(arena.nodes, np.int64)
-        at[used] = frame_of
+        cyclic = np.concatenate(self.members)
+        unique_frames, frame_of = distinct(frames[cyclic])
+        to_root = np.array([self.threads.acts(tuple(row)) for row in inverted(unique_frames).tolist()])
+        frame_index = np.zeros(arena.nodes, np.int64)
+        frame_index[cyclic] = frame_of
 
-        def threads(nodes: Int64Array, things: Int64Array) -> Int64Array:
-            """What is seen from the root as these things at these nodes, by component and thread."""
-            found: Int64Array = component[nodes] * size + thread_of[component[nodes], seen[at[nodes], things]]
-            return found
+        def thread_index(vertices: Int64Array, requirements: Int64Array) -> Int64Array:
+            """Return the flat (SCC, thread) index of each requirement, numbered as at its vertex."""
+            indices: Int64Array = (
+                component[vertices] * size
+                + thread_of[component[vertices], to_root[frame_index[vertices], requirements]]
+            )
+            return indices
 
+        # Count the (vertex, group) pairs that enable each thread, and mark the threads taken inside the SCC.
         group = fairness.group_of_label[arena.labels[self.edges]]
-        owed = group >= 0
-        enabled = np.sort(self.sources[owed] * groups + group[owed], kind="stable")
-        enabled = enabled[np.diff(enabled, prepend=-1) > 0]  # each group once a node
-        nodes, own = enabled // max(groups, 1), enabled % max(groups, 1)
-        times = np.bincount(threads(nodes, own), minlength=self.count * size).reshape(self.count, size)
+        is_fair_edge = group >= 0
+        enabled = np.sort(self.sources[is_fair_edge] * groups + group[is_fair_edge], kind="stable")
+        enabled = enabled[np.diff(enabled, prepend=-1) > 0]  # each group once per vertex
+        vertices, enabled_group = enabled // max(groups, 1), enabled % max(groups, 1)
+        enabled_count = np.bincount(thread_index(vertices, enabled_group), minlength=self.count * size).reshape(
+            self.count, size
+        )
         taken = np.zeros(self.count * size, np.bool_)
-        inside = owed & self.is_inner
-        taken[threads(self.sources[inside], group[inside])] = True
-        missed = (times > 0) & ~taken.reshape(self.count, size)
-        width = np.zeros_like(times)
-        np.add.at(width, (np.arange(self.count)[:, None], thread_of), 1)
+        inside = is_fair_edge & self.is_inner
+        taken[thread_index(self.sources[inside], group[inside])] = True
+        is_starved = (enabled_count > 0) & ~taken.reshape(self.count, size)
+        # A starved weak thread makes the SCC unfair if every vertex enables all of its groups.
+        thread_size = np.zeros_like(enabled_count)
+        np.add.at(thread_size, (np.arange(self.count)[:, None], thread_of), 1)
         weak = np.zeros(size, np.bool_)
         weak[:groups] = [kind is Kind.WEAK for kind in fairness.kinds]
-        always = times == width * np.array([some.size for some in self.members])[:, None]
-        is_fair = ~(missed & weak & always).any(axis=1)
-        met = np.zeros(self.count * size, np.bool_)
+        always_enabled = enabled_count == thread_size * np.array([members.size for members in self.members])[:, None]
+        is_fair = ~(is_starved & weak & always_enabled).any(axis=1)
+        # Every thread of acceptance sets must be visited.
+        visited = np.zeros(self.count * size, np.bool_)
         for bit in range(size - groups):
-            has = used[arena.node_acceptance[used] >> bit & 1 == 1]
-            met[threads(has, np.full(has.size, groups + bit))] = True
-        is_fair &= np.take_along_axis(met.reshape(self.count, size), thread_of[:, groups:], axis=1).all(axis=1)
-        to_leave = (missed & ~weak).ravel()[threads(nodes, own)]
-        is_left = np.zeros(arena.nodes, np.bool_)
-        is_left[nodes[to_leave]] = True
-        return is_fair, is_left
+            accepting = cyclic[arena.node_acceptance[cyclic] >> bit & 1 == 1]
+            visited[thread_index(accepting, np.full(accepting.size, groups + bit))] = True
+        is_fair &= np.take_along_axis(visited.reshape(self.count, size), thread_of[:, groups:], axis=1).all(axis=1)
+        enables_starved = (is_starved & ~weak).ravel()[thread_index(vertices, enabled_group)]
+        is_removed = np.zeros(arena.nodes, np.bool_)
+        is_removed[vertices[enables_starved]] = True
+        return is_fair, is_removed
 
 
-def _then(names: Names, renamed: Names) -> Names:
-    """What nodes are called after one renaming and another."""
-    found: Names = np.take_along_axis(renamed, names, axis=1)
-    return found
+def _then(first: Names, second: Names) -> Names:
+    """Compose row by row: apply ``first``, then ``second``."""
+    composed: Names = np.take_along_axis(second, first, axis=1)
+    return composed
 
 
-def inverted(names: Names) -> Names:
-    """The renamings that take others back."""
-    found = np.empty_like(names)
-    np.put_along_axis(found, names, np.arange(names.shape[1], dtype=np.uint8)[None, :], axis=1)
-    return found
+def inverted(permutations: Names) -> Names:
+    inverses = np.empty_like(permutations)
+    np.put_along_axis(inverses, permutations, np.arange(permutations.shape[1], dtype=np.uint8)[None, :], axis=1)
+    return inverses
 
 
 def distinct(rows: Names) -> tuple[Names, Int64Array]:
-    """The rows that differ, and which of these each row is."""
+    """Return the distinct rows, and the index of each row among them."""
     keys = sum((rows[:, k].astype(np.int64) << 4 * k for k in range(rows.shape[1])), np.zeros(len(rows), np.int64))
-    _, first, which = np.unique(keys, return_index=True, return_inverse=True)
-    return rows[first], which
+    _, first, index_of_row = np.unique(keys, return_index=True, return_inverse=True)
+    return rows[first], index_of_row
 
 
-def _joined(size: int, ways: Iterable[Int64Array]) -> Int64Array:
-    """For each thing the least one that it may become."""
+def _joined(size: int, generators: Iterable[Int64Array]) -> Int64Array:
+    """Map each of ``size`` elements to the least element of its orbit."""
     least = np.arange(size)
-    images = list(ways)
+    images = list(generators)
     while True:
-        before = least.copy()
+        previous = least.copy()
         for image in images:
             least = np.minimum(least, least[image])
             np.minimum.at(least, image, least)
-        if (least == before).all():
+        if (least == previous).all():
             return least

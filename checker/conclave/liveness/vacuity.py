@@ -1,4 +1,4 @@
-"""Does a formula hold vacuously? An implication does if its antecedent is never true."""
+"""Detects antecedent failure: an implication holds vacuously if its antecedent is never true."""
 
 from __future__ import annotations
 
@@ -17,38 +17,38 @@ from conclave.language.formula import (
 )
 
 Decide = Callable[[Formula], bool]
-"""Whether a formula holds."""
+"""Returns whether a formula holds."""
 
 
-def empty_antecedent(claim: Formula, decide: Decide) -> str | None:
-    """Why a formula that holds says nothing: an antecedent that is never true; None if there is none.
+def empty_antecedent(formula: Formula, decide: Decide) -> str | None:
+    """Return a message that names an antecedent that is never true, or None.
 
-    Looked at are the antecedents of ``leads_to`` and ``implies`` outside of ``eventually`` and the like.
+    This checks each ``leads_to`` and ``implies`` that is not nested in ``eventually`` or a similar operator.
     """
-    for implication, antecedent, anywhere in _antecedents(claim, False):
+    for implication, antecedent, is_global in _antecedents(formula, False):
         if isinstance(antecedent, Constant):
             continue
         never: Formula = ~antecedent
-        if anywhere:
-            never = AG(never) if is_branching(claim) else Always(never)
+        if is_global:
+            never = AG(never) if is_branching(formula) else Always(never)
         if decide(never):
-            where = "at any moment of any fair run" if anywhere else "at the start of any fair run"
-            if is_branching(claim):
-                where = "in any reachable state" if anywhere else "in any initial state"
+            where = "at any moment of any fair run" if is_global else "at the start of any fair run"
+            if is_branching(formula):
+                where = "in any reachable state" if is_global else "in any initial state"
             return f"{implication} holds only because {antecedent} is never true {where}"
     return None
 
 
-def _antecedents(claim: Formula, anywhere: bool) -> Iterator[tuple[Formula, Formula, bool]]:
-    """Each implication that must hold, its antecedent, and whether it must hold anywhere."""
-    match claim:
+def _antecedents(formula: Formula, is_global: bool) -> Iterator[tuple[Formula, Formula, bool]]:
+    """Yield each required implication, its antecedent, and whether it must hold globally or only initially."""
+    match formula:
         case And(left, right):
-            yield from _antecedents(left, anywhere)
-            yield from _antecedents(right, anywhere)
-        case Always(of) | Branching(path="A", operator="G", parts_=(of,)):
-            yield from _antecedents(of, True)
+            yield from _antecedents(left, is_global)
+            yield from _antecedents(right, is_global)
+        case Always(operand) | Branching(path="A", operator="G", parts_=(operand,)):
+            yield from _antecedents(operand, True)
         case LeadsTo(left, right):
-            yield claim, left, True
+            yield formula, left, True
         case Implies(left, right):
-            yield claim, left, anywhere
-            yield from _antecedents(right, anywhere)
+            yield formula, left, is_global
+            yield from _antecedents(right, is_global)

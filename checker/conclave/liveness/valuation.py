@@ -1,4 +1,4 @@
-"""What the atoms of a formula are on a graph: an array over states or labels for each name."""
+"""The truth values of a formula's atoms on a state graph."""
 
 from __future__ import annotations
 
@@ -15,32 +15,32 @@ from conclave.liveness.graph import BoolArray, Graph
 
 @dataclass(frozen=True)
 class Valuation:
-    """atoms: for each predicate a bool per state. steps: for each name of a step a bool per label."""
+    """A bool per state for each predicate in ``atoms``, and a bool per label for each step name in ``steps``."""
 
     atoms: Mapping[str, BoolArray]
     steps: Mapping[str, BoolArray]
 
-    def fits(self, graph: Graph, claim: Formula) -> None:
+    def fits(self, graph: Graph, formula: Formula) -> None:
         """Raise ``UsageError`` unless every atom of the formula is known and of the right length."""
         labels = int(graph.labels.max()) + 1 if graph.transitions else 0
-        for name in atoms_of(claim):
+        for name in atoms_of(formula):
             _check("predicate", name, self.atoms)
             if self.atoms[name].size != graph.states:
                 raise UsageError(f"the predicate '{name}' has {self.atoms[name].size} values for {graph.states} states")
-        for name in steps_of(claim):
+        for name in steps_of(formula):
             _check("step", name, self.steps)
             if self.steps[name].size < labels:
                 raise UsageError(f"the step '{name}' has {self.steps[name].size} values for {labels} labels")
 
-    def states(self, claim: Formula, count: int) -> BoolArray:
-        """Where a formula without temporal operators and steps holds: a bool for each of ``count`` states."""
-        match claim:
+    def states(self, formula: Formula, count: int) -> BoolArray:
+        """Evaluate a propositional state formula in each of ``count`` states."""
+        match formula:
             case Constant(value):
                 return np.full(count, value)
             case Atom(name=name):
                 return np.asarray(self.atoms[name], np.bool_)
-            case Not(of):
-                return ~self.states(of, count)
+            case Not(operand):
+                return ~self.states(operand, count)
             case And(left, right):
                 return self.states(left, count) & self.states(right, count)
             case Or(left, right):
@@ -48,11 +48,11 @@ class Valuation:
             case Implies(left, right):
                 return ~self.states(left, count) | self.states(right, count)
             case _:
-                raise UsageError(f"{claim} does not speak of one state alone")
+                raise UsageError(f"{formula} does not speak of one state alone")
 
 
-def _check(what: str, name: str, known: Mapping[str, BoolArray]) -> None:
-    if name not in known:
-        near = difflib.get_close_matches(name, known, 1)
-        hint = f"did you mean '{near[0]}'?" if near else f"known are: {', '.join(sorted(known)) or 'none'}"
-        raise UsageError(f"there is no {what} '{name}' here; {hint}")
+def _check(kind: str, name: str, defined: Mapping[str, BoolArray]) -> None:
+    if name not in defined:
+        close = difflib.get_close_matches(name, defined, 1)
+        hint = f"did you mean '{close[0]}'?" if close else f"known are: {', '.join(sorted(defined)) or 'none'}"
+        raise UsageError(f"there is no {kind} '{name}' here; {hint}")

@@ -1,6 +1,6 @@
-"""Steps beyond the bounds of a model as transitions: to one state more, in which runs end.
+"""Turns the steps that a bound cuts off into transitions to a terminal sink state.
 
-So fairness knows that such a step is possible, and a run that goes on within the model is not excused by it.
+These steps thus stay enabled for the purpose of fairness: a run that starves one does not count as fair.
 """
 
 from __future__ import annotations
@@ -17,18 +17,17 @@ from conclave.compiler.system import Beyond, Block, Predicate, TransitionSystem
 from conclave.liveness.graph import BoolArray, Graph, Int64Array
 
 PREDICATES = 62
-"""So many are evaluated at once."""
 
 Masks = Callable[[Sequence[Predicate]], NDArray[np.uint64]]
-"""Evaluates predicates in all states: a bit for each."""
+"""Evaluates predicates in all states, and returns one bit per predicate and state."""
 
 Place = tuple[int, int, Block]
-"""A step: its label within a block, a number for the message that it takes, and the block."""
+"""The label of a step within its block, the code of the message that it takes, and the block."""
 
 
 @dataclass(frozen=True)
 class StepsBeyond:
-    """Where steps lead beyond a bound: for each the state, ascending, and which of ``places`` it is."""
+    """The transitions that a bound cuts off: their ascending source ``states``, and their indices into ``steps``."""
 
     states: Int64Array
     numbers: NDArray[np.uint32]
@@ -36,69 +35,71 @@ class StepsBeyond:
 
 
 def steps_beyond(system: TransitionSystem, masks: Masks, code_of: Callable[[Beyond], Expr | None]) -> StepsBeyond:
-    """All steps that lead beyond a bound. code_of: what tells apart the messages that such a step may take."""
-    states, numbers, places = [np.empty(0, np.int64)], [np.empty(0, np.uint32)], dict[Place, int]()
-    for one, where, codes in _evaluated(system.beyond, masks, code_of):
-        is_label = one.block.message is not None and one.block.queue is None
+    """Find all transitions that a bound cuts off. ``code_of`` gives the message code of a step, if it matters."""
+    states, indices, index_of = [np.empty(0, np.int64)], [np.empty(0, np.uint32)], dict[Place, int]()
+    for step, enabling, codes in _evaluated(system.beyond, masks, code_of):
+        is_label = step.block.message is not None and step.block.queue is None
         for code in np.unique(codes).tolist():
-            place = (code if is_label else 0, 0 if is_label else code, one.block)
-            states.append(where[codes == code])
-            numbers.append(np.full(states[-1].size, places.setdefault(place, len(places)), np.uint32))
-    found, which = np.concatenate(states), np.concatenate(numbers)
-    order = np.lexsort((which, found))
-    return StepsBeyond(found[order], which[order], tuple(places))
+            key = (code if is_label else 0, 0 if is_label else code, step.block)
+            states.append(enabling[codes == code])
+            indices.append(np.full(states[-1].size, index_of.setdefault(key, len(index_of)), np.uint32))
+    sources, step_indices = np.concatenate(states), np.concatenate(indices)
+    order = np.lexsort((step_indices, sources))
+    return StepsBeyond(sources[order], step_indices[order], tuple(index_of))
 
 
 def _evaluated(steps: Sequence[Beyond], masks: Masks, code_of: Callable[[Beyond], Expr | None]) -> Any:
-    """Each step with the states in which it is possible, and the code of its message there."""
+    """Yield each step, the states that enable it, and its message code in each of them."""
     terms = Terms()
-    waiting: list[tuple[Beyond, list[Predicate]]] = []
-    for k, one in enumerate(steps):
-        code = code_of(one) or terms.int(0)
+    batch: list[tuple[Beyond, list[Predicate]]] = []
+    for k, step in enumerate(steps):
+        code = code_of(step) or terms.int(0)
         bits = [terms.truth(terms.extract(code, bit, 1)) for bit in range(code.high.bit_length())]
-        asked = [Predicate("", part, (), terms.false) for part in (one.condition, *bits)]
-        if waiting and sum(len(more) for _, more in waiting) + len(asked) > PREDICATES:
-            yield from _together(waiting, masks)
-            waiting = []
-        waiting.append((steps[k], asked))
-    if waiting:
-        yield from _together(waiting, masks)
+        predicates = [Predicate("", part, (), terms.false) for part in (step.condition, *bits)]
+        if batch and sum(len(batched) for _, batched in batch) + len(predicates) > PREDICATES:
+            yield from _together(batch, masks)
+            batch = []
+        batch.append((steps[k], predicates))
+    if batch:
+        yield from _together(batch, masks)
 
 
-def _together(waiting: Sequence[tuple[Beyond, list[Predicate]]], masks: Masks) -> Any:
-    found, at = masks([one for _, asked in waiting for one in asked]), 0
-    for one, asked in waiting:
-        where = np.flatnonzero(found >> np.uint64(at) & np.uint64(1))
-        codes = found[where] >> np.uint64(at + 1) & np.uint64((1 << len(asked) - 1) - 1)
-        at += len(asked)
-        yield one, where, codes
+def _together(batch: Sequence[tuple[Beyond, list[Predicate]]], masks: Masks) -> Any:
+    bits, shift = masks([predicate for _, predicates in batch for predicate in predicates]), 0
+    for step, predicates in batch:
+        enabling = np.flatnonzero(bits >> np.uint64(shift) & np.uint64(1))
+        codes = bits[enabling] >> np.uint64(shift + 1) & np.uint64((1 << len(predicates) - 1) - 1)
+        shift += len(predicates)
+        yield step, enabling, codes
 
 
 @dataclass(frozen=True)
 class WayOut:
-    """A graph with the state that steps beyond a bound lead to, its last one."""
+    """A state graph whose last state is the sink."""
 
     graph: Graph
     kept: BoolArray
-    """The transitions of the graph without it that are still there."""
+    """The mask of the original transitions that remain."""
     inserted: Int64Array
-    """Where the others have been put."""
+    """The positions among those at which the transitions to the sink were inserted."""
 
     @staticmethod
     def of(graph: Graph, is_horizon: BoolArray, beyond: StepsBeyond, first: int) -> WayOut:
-        """is_horizon: for each label whether its step leads nowhere. first: the label of the first step beyond."""
+        """Replace the edges whose labels are in ``is_horizon`` by edges to the sink, labeled from ``first`` on."""
         kept = ~is_horizon[graph.labels]
         offsets = graph.offsets - np.searchsorted(np.flatnonzero(~kept), graph.offsets)
-        where = offsets[beyond.states + 1]
-        targets = np.insert(graph.targets[kept], where, graph.states)
-        labels = np.insert(graph.labels[kept], where, beyond.numbers + np.uint32(first))
+        positions = offsets[beyond.states + 1]
+        targets = np.insert(graph.targets[kept], positions, graph.states)
+        labels = np.insert(graph.labels[kept], positions, beyond.numbers + np.uint32(first))
         offsets = offsets + np.searchsorted(beyond.states, np.arange(graph.states + 1))
-        return WayOut(Graph.from_arrays(np.append(offsets, offsets[-1]), targets, labels, graph.initial), kept, where)
+        return WayOut(
+            Graph.from_arrays(np.append(offsets, offsets[-1]), targets, labels, graph.initial), kept, positions
+        )
 
     def of_states(self, values: BoolArray) -> BoolArray:
-        """What a predicate is in all states, given what it is in those of the model."""
+        """Extend a mask over the original states to the sink."""
         return np.append(values, False)
 
     def of_transitions(self, values: BoolArray) -> BoolArray:
-        """What is said of all transitions, given what is said of those of the graph without the state."""
+        """Translate a mask over the original transitions to this graph."""
         return np.insert(values[self.kept], self.inserted, False)

@@ -1,1 +1,7 @@
-"""Probabilities: what a scheduler can make of steps that draw, exactly."""
+"""Probabilistic model checking: exact probabilities and expected values under all fair schedulers.
+
+A state graph with random choices is a Markov decision process (MDP). Start with ``queries.py``, which turns questions
+about a model into reachability and reward problems, and ``mdp.py``, the data structure. ``values.py`` solves these
+problems with ``end_components.py``, ``value_iteration.py`` and exact policy iteration. ``umb.py`` exports an MDP for
+other tools.
+"""

@@ -1,4 +1,4 @@
-"""How likely a goal is, and how soon it is reached: over all fair schedulers."""
+"""Reachability probabilities and expected costs in an MDP, minimized and maximized over fair schedulers."""
 
 from __future__ import annotations
 
@@ -24,35 +24,38 @@ from conclave.runs.chances import Average, Distribution, Value
 
 
 class Prospect:
-    """The way to a goal, from some initial states, in a process in which only fair schedulers choose."""
+    """The problem of reaching ``goal`` from ``initial`` under fair schedulers.
+
+    A *trap* is an end component before the goal in which a fair run can stay forever.
+    """
 
     def __init__(
         self,
-        steps: Steps,
+        mdp: Steps,
         fairness: Fairness,
         initial: Int64Array,
         goal: BoolArray,
         growing: Iterable[tuple[Fairness, Sequence[BoolArray]]] = (),
         solver: Solver | None = None,
     ) -> None:
-        """growing: what is owed in place of ``fairness`` in runs that take some of certain transitions for ever."""
-        self.steps, self.initial, self.goal = steps, initial, goal
-        self.solver = solver or Solver(lambda doing: None)
+        """``growing`` lists the fairness constraints of runs that take certain transitions infinitely often."""
+        self.steps, self.initial, self.goal = mdp, initial, goal
+        self.solver = solver or Solver(lambda message: None)
         region = np.where(goal, np.int32(-1), np.int32(0))
-        ways = search(steps.branches[steps.choices], steps.targets, region, initial[~goal[initial]])
-        self.before: BoolArray = ways.depth >= 0
-        self.idle = end_components(steps, self.before)
-        self.traps = traps(steps, self.idle, fairness)
-        for owed, raising in growing if self.idle.exist else ():
-            needed = [~steps.all_of(steps.weights(grows) == 0) for grows in raising]
-            self.traps |= traps(steps, self.idle, owed, needed)
+        tree = search(mdp.branches[mdp.choices], mdp.targets, region, initial[~goal[initial]])
+        self.before: BoolArray = tree.depth >= 0
+        self.idle = end_components(mdp, self.before)
+        self.traps = traps(mdp, self.idle, fairness)
+        for growth_fairness, raising in growing if self.idle.exist else ():
+            needed = [~mdp.all_of(mdp.weights(grows) == 0) for grows in raising]
+            self.traps |= traps(mdp, self.idle, growth_fairness, needed)
 
     def probability(self) -> tuple[Value, Value]:
-        """That of reaching the goal, with the worst and the best fair scheduler."""
+        """Return the minimum and the maximum probability of reaching the goal."""
         if not self.traps.any():
             return Value.exactly(1), Value.exactly(1)
-        fails = self._failing[0]
-        return Value(1 - fails.high, 1 - fails.low), self._arriving[0]
+        failure = self._failing[0]
+        return Value(1 - failure.high, 1 - failure.low), self._arriving[0]
 
     @cached_property
     def _failing(self) -> tuple[Value, Solution]:
@@ -62,152 +65,151 @@ class Prospect:
     def _arriving(self) -> tuple[Value, Solution]:
         return self._reaching(self.goal, np.zeros_like(self.goal))
 
-    def _reaching(self, wanted: BoolArray, over: BoolArray) -> tuple[Value, Solution]:
-        """The largest probability of one place, where runs are over at another."""
-        ways = contracted(self.steps, self.before, over, self.idle, wanted)
-        return self.solver.value(ways, np.zeros(ways.targets.size, np.uint32), True, self.initial, at_trap=1)
+    def _reaching(self, target: BoolArray, absorbing: BoolArray) -> tuple[Value, Solution]:
+        """Maximize the probability of reaching ``target`` before ``absorbing``."""
+        quotient = contracted(self.steps, self.before, absorbing, self.idle, target)
+        return self.solver.value(quotient, np.zeros(quotient.targets.size, np.uint32), True, self.initial, at_trap=1)
 
-    def average(self, what: str, of_transitions: NDArray[Any], has_most: bool = True) -> tuple[Average, Path | None]:
-        """How much weight there is on the way, where all fair runs get there. has_most: unless it is known not to.
+    def average(self, counter: str, costs: NDArray[Any], has_most: bool = True) -> tuple[Average, Path | None]:
+        """Return the minimum and maximum expected cost, given that every fair scheduler reaches the goal.
 
-        Where that is up to the scheduler, also a run of the worst one that takes no less than it does on average.
+        If they differ, also return a run of the worst-case scheduler that costs at least the expectation. Pass
+        ``has_maximum=False`` if the maximum is known to be infinite.
         """
-        ways, weights, is_endless = self._ways(of_transitions)
-        least, best = self.solver.value(ways, weights, False, self.initial)
-        if is_endless or not has_most:
-            return Average(what, least, None), None
-        most, worst = self.solver.value(ways, weights, True, self.initial, least=best)
-        if least == most:
-            return Average(what, least, most), None
-        weights, wanted = self.steps.weights(of_transitions), ceil(most.low)
-        return Average(what, least, most), run_of(self.steps, worst, self.initial, self.goal, weights, wanted)
+        quotient, weights, is_unbounded = self._ways(costs)
+        minimum, best = self.solver.value(quotient, weights, False, self.initial)
+        if is_unbounded or not has_most:
+            return Average(counter, minimum, None), None
+        maximum, worst = self.solver.value(quotient, weights, True, self.initial, least=best)
+        if minimum == maximum:
+            return Average(counter, minimum, maximum), None
+        weights, threshold = self.steps.weights(costs), ceil(maximum.low)
+        return Average(counter, minimum, maximum), run_of(
+            self.steps, worst, self.initial, self.goal, weights, threshold
+        )
 
     @cached_property
     def when_certain(self) -> Prospect | None:
-        """The way of those schedulers alone that get to the goal with probability 1; None if there is none."""
-        likely, solution = self._arriving
-        if likely.low < 1:
+        """The query restricted to the schedulers that reach the goal with probability 1; None if there are none."""
+        probability, solution = self._arriving
+        if probability.low < 1:
             return None
         number = solution.process.number
-        sure = (number >= 0) & (solution.values == solution.one)[number]
-        steps = staying_within(self.steps, sure, self.goal)
-        return Prospect(steps, Fairness.none(0), self.initial[sure[self.initial]], self.goal, solver=self.solver)
+        is_sure = (number >= 0) & (solution.values == solution.one)[number]
+        mdp = staying_within(self.steps, is_sure, self.goal)
+        return Prospect(mdp, Fairness.none(0), self.initial[is_sure[self.initial]], self.goal, solver=self.solver)
 
-    def average_at_random(self, of_transitions: NDArray[Any]) -> Value | None:
-        """How much there is on average where every possible step, and every initial state, is as likely.
-
-        None where such runs may never get there.
+    def average_at_random(self, costs: NDArray[Any]) -> Value | None:
+        """Return the expected cost if initial states and steps are chosen uniformly, or None if runs may never
+        arrive.
         """
         chain = self._at_random
         if chain.traps.any():
             return None
-        ways, weights, _ = chain._ways(of_transitions)
-        return self.solver.value(ways, weights, True, self.initial, is_mean=True)[0]
+        quotient, weights, _ = chain._ways(costs)
+        return self.solver.value(quotient, weights, True, self.initial, is_mean=True)[0]
 
     @cached_property
     def _at_random(self) -> Prospect:
         return Prospect(at_random(self.steps), Fairness.none(0), self.initial, self.goal)
 
     def way_into_trap(self) -> Path:
-        """A run to where a fair one can stay for ever without the goal, as the worst scheduler makes it."""
+        """Return a run of the worst-case scheduler into a trap."""
         return run_of(self.steps, self._failing[1], self.initial, self.traps)
 
-    def distribution(self, average: Average, of_transitions: NDArray[Any]) -> Distribution | None:
-        """How many runs get there with how much weight; None where it is up to schedulers, or may grow for ever."""
+    def distribution(self, average: Average, costs: NDArray[Any]) -> Distribution | None:
+        """Return the distribution of the cost; None if its mean is unbounded or the model has no random choice."""
         if average.most is None or not self.steps.draws:
             return None
-        ways, weights, _ = self._ways(of_transitions)
-        return distribution_of(average.what, ways, weights, ways.number[self.initial], average.most.high)
+        quotient, weights, _ = self._ways(costs)
+        return distribution_of(average.what, quotient, weights, quotient.number[self.initial], average.most.high)
 
     def may_take(self, transitions: BoolArray) -> bool:
-        """Whether some of these transitions can be taken before the goal."""
-        of_state = np.logical_or.reduceat(
+        """Return whether any of these transitions is enabled before the goal."""
+        is_enabled = np.logical_or.reduceat(
             self.steps.weights(transitions) > 0, self.steps.branches[self.steps.choices[:-1]]
         )
-        return bool((of_state & self.before).any())
+        return bool((is_enabled & self.before).any())
 
-    def looping(self, of_transitions: NDArray[Any]) -> BoolArray:
-        """The states from which a scheduler can add weight and come back, as often as it likes."""
-        found = np.zeros(self.steps.states, np.bool_)
+    def looping(self, costs: NDArray[Any]) -> BoolArray:
+        """Return the states in which a scheduler can incur cost without leaving their end component."""
+        mask = np.zeros(self.steps.states, np.bool_)
         if self.idle.exist:
-            found[self.steps.sources[~self.steps.all_of(self.steps.weights(of_transitions) == 0) & self.idle.stays]] = (
-                True
-            )
-        return found
+            mask[self.steps.sources[~self.steps.all_of(self.steps.weights(costs) == 0) & self.idle.stays]] = True
+        return mask
 
-    def _ways(self, of_transitions: NDArray[Any]) -> tuple[Contraction, UInt32Array, bool]:
-        """The way to the goal, where nobody stays for nothing; its weights; and whether one may go round for more."""
-        weights = self.steps.weights(of_transitions)
-        ways = self._straight
+    def _ways(self, costs: NDArray[Any]) -> tuple[Contraction, UInt32Array, bool]:
+        """Collapse the zero-cost end components. Return the quotient, its weights, and whether cost is unbounded."""
+        weights = self.steps.weights(costs)
+        quotient = self._straight
         if self.idle.exist:
-            idle = end_components(self.steps, self.before, weights == 0)
-            ways = contracted(self.steps, self.before, self.goal, idle)
-        return ways, weights[ways.origin], bool(self.looping(of_transitions).any())
+            free = end_components(self.steps, self.before, weights == 0)
+            quotient = contracted(self.steps, self.before, self.goal, free)
+        return quotient, weights[quotient.origin], bool(self.looping(costs).any())
 
     @cached_property
     def _straight(self) -> Contraction:
-        """The way to the goal, nobody being able to stay before."""
         return contracted(self.steps, self.before, self.goal, self.idle)
 
 
-def at_random(steps: Steps) -> Steps:
-    """The same process where a scheduler tosses dice: in each state, every possible step is as likely."""
-    totals = steps.totals if steps.odds is None else steps.totals.astype(object)
-    common = np.repeat(np.lcm.reduceat(totals, steps.choices[:-1]), np.diff(steps.choices))
-    odds = np.repeat(common // totals, np.diff(steps.branches)) * (1 if steps.odds is None else steps.odds)
+def at_random(mdp: Steps) -> Steps:
+    """Return the Markov chain of the scheduler that picks uniformly among the enabled choices."""
+    totals = mdp.totals if mdp.odds is None else mdp.totals.astype(object)
+    lcm = np.repeat(np.lcm.reduceat(totals, mdp.choices[:-1]), np.diff(mdp.choices))
+    odds = np.repeat(lcm // totals, np.diff(mdp.branches)) * (1 if mdp.odds is None else mdp.odds)
     odds = odds.astype(np.int64) if odds.max() <= COARSE else odds.astype(object)
-    arrays = np.arange(steps.states + 1), steps.branches[steps.choices], steps.targets
-    return Steps(*arrays, np.full(steps.states, -1), steps.transitions, odds=odds)
+    arrays = np.arange(mdp.states + 1), mdp.branches[mdp.choices], mdp.targets
+    return Steps(*arrays, np.full(mdp.states, -1), mdp.transitions, odds=odds)
 
 
-def staying_within(steps: Steps, states: BoolArray, goal: BoolArray) -> Steps:
-    """The same process without the choices that may leave some states before the goal, and without fairness."""
-    kept = np.flatnonzero(steps.all_of(states[steps.targets]) | (goal | ~states)[steps.sources])
-    branches, places = branches_of(steps, kept)
-    arrays = np.searchsorted(kept, steps.choices), branches, steps.targets[places]
-    return Steps(*arrays, np.full(kept.size, -1), steps.transitions[places], odds=steps.odds_of(places))
+def staying_within(mdp: Steps, states: BoolArray, goal: BoolArray) -> Steps:
+    """Remove the choices that may leave ``states`` before the goal, and drop all fairness constraints."""
+    kept = np.flatnonzero(mdp.all_of(states[mdp.targets]) | (goal | ~states)[mdp.sources])
+    branches, origin = branches_of(mdp, kept)
+    arrays = np.searchsorted(kept, mdp.choices), branches, mdp.targets[origin]
+    return Steps(*arrays, np.full(kept.size, -1), mdp.transitions[origin], odds=mdp.odds_of(origin))
 
 
-# Runs that show what a scheduler does.
+# Witness runs.
 
 LARGE = 1 << 24
-"""Where more branches would have to be looked at, a run may take less than is wanted."""
+"""If the search would need more branches, the cost threshold of a witness is ignored."""
 
 
 def run_of(
-    steps: Steps,
+    mdp: Steps,
     solution: Solution,
     initial: Int64Array,
     until: BoolArray,
     weights: UInt32Array | None = None,
-    wanted: int = 0,
+    threshold: int = 0,
 ) -> Path:
-    """The shortest run of the scheduler of a solution to some states, of those that take as much weight as is wanted.
+    """Return a shortest run of the solution's scheduler that reaches ``until`` and costs at least ``threshold``.
 
-    weights: of the branches of ``steps``. The steps of the run are given by their transitions.
+    ``weights`` is indexed by the branches of ``mdp``. The run's steps are labeled with transition indices.
     """
-    ways, chosen = solution.process, solution.choices()
-    start = initial[ways.number[initial] == solution.first(ways.number[initial])][:1]
-    taken = np.repeat(ways.stays, np.diff(steps.branches))
-    taken[ways.origin[branches_of(ways, chosen[chosen >= 0])[1]]] = True
-    of_state = steps.branches[steps.choices]
-    kept = np.flatnonzero(taken & ~np.repeat(until, np.diff(of_state)))
-    first = np.searchsorted(kept, of_state)
-    if weights is None or kept.size * (wanted + 1) > LARGE:
-        weights, wanted = np.zeros(steps.targets.size, np.uint32), 0
-    # each state once for every weight so far, up to what is wanted
-    span = wanted + 1
+    quotient, chosen = solution.process, solution.choices()
+    start = initial[quotient.number[initial] == solution.first(quotient.number[initial])][:1]
+    taken = np.repeat(quotient.stays, np.diff(mdp.branches))
+    taken[quotient.origin[branches_of(quotient, chosen[chosen >= 0])[1]]] = True
+    state_offsets = mdp.branches[mdp.choices]
+    kept = np.flatnonzero(taken & ~np.repeat(until, np.diff(state_offsets)))
+    first = np.searchsorted(kept, state_offsets)
+    if weights is None or kept.size * (threshold + 1) > LARGE:
+        weights, threshold = np.zeros(mdp.targets.size, np.uint32), 0
+    # Search the product of the states with the cost so far, capped at the threshold.
+    span = threshold + 1
     sizes = np.repeat(np.diff(first), span)
     offsets = np.concatenate([[0], np.cumsum(sizes)])
     branches = kept[np.repeat(np.repeat(first[:-1], span) - offsets[:-1], sizes) + np.arange(offsets[-1])]
-    sums = np.repeat(np.tile(np.arange(span), steps.states), sizes) + weights[branches]
-    targets = (steps.targets[branches].astype(np.int64) * span + np.minimum(sums, wanted)).astype(np.uint32)
+    sums = np.repeat(np.tile(np.arange(span), mdp.states), sizes) + weights[branches]
+    targets = (mdp.targets[branches].astype(np.int64) * span + np.minimum(sums, threshold)).astype(np.uint32)
     tree = search(offsets, targets, np.zeros(sizes.size, np.int32), start * span)
-    ends = np.flatnonzero(until) * span + wanted
+    ends = np.flatnonzero(until) * span + threshold
     ends = ends[tree.depth[ends] >= 0]
     path = tree.path(int(ends[np.argmin(tree.depth[ends])]))
-    made = []
+    run = []
     for source, target in pairwise(path):
         edge = offsets[source] + np.argmax(targets[offsets[source] : offsets[source + 1]] == target)
-        made.append((int(steps.transitions[branches[edge]]), target // span))
-    return Path(path[0] // span, tuple(made))
+        run.append((int(mdp.transitions[branches[edge]]), target // span))
+    return Path(path[0] // span, tuple(run))

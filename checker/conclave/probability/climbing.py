@@ -1,4 +1,4 @@
-"""Values that grow from 0, always rounded down, until none does any more."""
+"""Value iteration from below, in fixed-point arithmetic. Rounding down keeps every iterate a lower bound."""
 
 from __future__ import annotations
 
@@ -15,10 +15,10 @@ from conclave.probability.contraction import TRAP, Contraction
 from conclave.probability.kernels_chance import TOO_LARGE, raise_values
 
 FINENESS = 44, 38, 32
-"""Powers of 2: how many units are one; the coarser ones are for sums that would be too large."""
+"""Precisions to try in turn. A coarser one is used if the values overflow."""
 
 SWEEPS = 2048
-"""So many take about as long as exact values do."""
+"""This many sweeps take about as long as an exact solution."""
 
 LARGEST = 1 << 62
 
@@ -26,44 +26,50 @@ T = TypeVar("T")
 
 
 def climb(
-    process: Contraction,
+    mdp: Contraction,
     weights: UInt32Array,
-    most: bool,
-    at_trap: int,
+    maximize: bool,
+    trap_value: int,
     guess: Callable[[NDArray[np.float64], int], T | None],
-    tell: Callable[[Int64Array, int], None],
+    on_sweep: Callable[[Int64Array, int], None],
 ) -> tuple[Int64Array, int, T | None] | None:
-    """The largest (or smallest) mean of the sum of weights for each state, and how many of its units are one.
+    """Approximate the maximum or minimum expected total weight from each state.
 
-    at_trap: what is added in a trap. guess: is shown now and then where the values tend to; what it makes of that ends
-    the climb, unless it is None. tell: is shown the values so far. None if they grow too large, or for too long.
+    Return the values, the integer ``scale`` that represents 1, and the result of ``guess``; or None if the values
+    overflow or converge too slowly.
+
+    trap_value: the value of the ``TRAP`` state.
+    guess: called occasionally with the extrapolated limit. A result other than None ends the iteration.
+    on_sweep: called with the current values.
     """
-    limit = LARGEST // int(process.totals.max(initial=1))
-    arrays = *process.arrays, weights, process.states, most
-    for power in FINENESS:
-        one = 1 << power
-        room = limit - int(weights.max(initial=0)) * one
-        values = np.zeros(process.states, np.int64)
-        values[TRAP] = at_trap * one
-        before = last = values
+    limit = LARGEST // int(mdp.totals.max(initial=1))
+    arrays = *mdp.arrays, weights, mdp.states, maximize
+    for bits in FINENESS:
+        scale = 1 << bits
+        headroom = limit - int(weights.max(initial=0)) * scale
+        values = np.zeros(mdp.states, np.int64)
+        values[TRAP] = trap_value * scale
+        previous = last = values
         for sweep in range(1, SWEEPS + 1):
             keep_going()
-            before, last = last, values.copy()
-            tell(last, one)
-            grown = call(raise_values, *arrays, one, 0, 0, room, values) if room > 0 else TOO_LARGE
+            previous, last = last, values.copy()
+            on_sweep(last, scale)
+            grown = call(raise_values, *arrays, scale, 0, 0, headroom, values) if headroom > 0 else TOO_LARGE
             if grown == TOO_LARGE:
                 break
             if grown == 0 or (sweep >= 4 and sweep & (sweep - 1) == 0):
-                known = guess(_limit(before, last, values) / one, one)
-                if grown == 0 or known is not None:
-                    return values, one, known
+                exact = guess(_limit(previous, last, values) / scale, scale)
+                if grown == 0 or exact is not None:
+                    return values, scale, exact
         else:
             return None
     return None
 
 
 def _limit(first: Int64Array, second: Int64Array, third: Int64Array) -> NDArray[np.float64]:
-    """Where numbers tend to whose distance shrinks by the same factor each time (A. C. Aitken, 1926)."""
-    before, now = (second - first).astype(np.float64), (third - second).astype(np.float64)
-    shrinks = before > now
-    return np.asarray(third + np.divide(now * now, before - now, out=np.zeros_like(now), where=shrinks), np.float64)
+    """Estimate the limit of a geometric sequence by Aitken's delta-squared method (A. C. Aitken, 1926)."""
+    old_gap, new_gap = (second - first).astype(np.float64), (third - second).astype(np.float64)
+    shrinks = old_gap > new_gap
+    return np.asarray(
+        third + np.divide(new_gap * new_gap, old_gap - new_gap, out=np.zeros_like(new_gap), where=shrinks), np.float64
+    )

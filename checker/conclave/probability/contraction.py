@@ -1,4 +1,4 @@
-"""What is left of a process when only the way to a goal counts: each place where nobody can stay is one state."""
+"""The end-component quotient of an MDP, on which the Bellman equations have a unique solution."""
 
 from __future__ import annotations
 
@@ -11,15 +11,16 @@ from conclave.probability.process import Process
 from conclave.probability.staying import EndComponents
 
 GOAL, TRAP = 0, 1
-"""The numbers of two states that are never left."""
+"""The two absorbing states."""
 
 
 @dataclass(frozen=True)
 class Contraction(Process):
-    """A process in which a run is over at the goal and, where that is said, in a trap.
+    """An MDP whose end components are collapsed, and whose runs end in ``GOAL`` or ``TRAP``.
 
-    number: for each state of the original its own, or -1 if it is left out. origin: for each branch the original one.
-    stays: the choices of the original that lead nowhere.
+    state_map: the quotient state of each original state, or -1 if it is omitted.
+    origin: the original branch of each branch.
+    stays: the original choices that stay within their end component, and were removed.
     """
 
     number: Int64Array
@@ -27,48 +28,48 @@ class Contraction(Process):
     stays: BoolArray
 
     def only(self, choices: Int64Array) -> Contraction:
-        """The same where a scheduler has chosen already: a choice for each state, or -1."""
-        has_one = choices >= 0
-        kept = choices[has_one]
-        branches, places = branches_of(self, kept)
-        offsets = np.concatenate([[0], np.cumsum(has_one)])
-        arrays = offsets, branches, self.targets[places], self.number, self.origin[places], self.stays
-        return Contraction(*arrays, odds=self.odds_of(places))
+        """Return the Markov chain that results from fixing one choice per state (-1 for none)."""
+        has_choice = choices >= 0
+        kept = choices[has_choice]
+        branches, origin = branches_of(self, kept)
+        offsets = np.concatenate([[0], np.cumsum(has_choice)])
+        arrays = offsets, branches, self.targets[origin], self.number, self.origin[origin], self.stays
+        return Contraction(*arrays, odds=self.odds_of(origin))
 
 
-def branches_of(process: Process, choices: Int64Array) -> tuple[Int64Array, Int64Array]:
-    """The branches of some choices alone: offsets, and where each was."""
-    sizes = np.diff(process.branches)[choices]
+def branches_of(mdp: Process, choices: Int64Array) -> tuple[Int64Array, Int64Array]:
+    """Return the branch offsets of the given choices alone, and the original index of each branch."""
+    sizes = np.diff(mdp.branches)[choices]
     offsets = np.concatenate([[0], np.cumsum(sizes)])
-    return offsets, np.repeat(process.branches[choices] - offsets[:-1], sizes) + np.arange(offsets[-1])
+    return offsets, np.repeat(mdp.branches[choices] - offsets[:-1], sizes) + np.arange(offsets[-1])
 
 
 def contracted(
-    process: Process, before: BoolArray, goal: BoolArray, components: EndComponents, trap: BoolArray | None = None
+    mdp: Process, before_goal: BoolArray, goal: BoolArray, components: EndComponents, trap: BoolArray | None = None
 ) -> Contraction:
-    """The states before a goal, with each end component as one state that has to be left; those of ``trap`` as one."""
-    number: Int64Array = np.full(process.states, -1, np.int64)
-    number[before] = np.arange(int(before.sum()))
+    """Collapse the goal, the ``trap`` states, and each end component before the goal into one state each."""
+    state_map: Int64Array = np.full(mdp.states, -1, np.int64)
+    state_map[before_goal] = np.arange(int(before_goal.sum()))
     member = np.flatnonzero(components.of_state >= 0)
     if member.size:
-        first = np.full(int(components.of_state.max()) + 1, process.states)
-        np.minimum.at(first, components.of_state[member], number[member])
-        number[member] = first[components.of_state[member]]
+        first = np.full(int(components.of_state.max()) + 1, mdp.states)
+        np.minimum.at(first, components.of_state[member], state_map[member])
+        state_map[member] = first[components.of_state[member]]
     if trap is not None:
-        number[trap] = -1
-    left = number >= 0
-    used = np.zeros(process.states, np.bool_)
-    used[number[left]] = True
-    number[left] = (np.cumsum(used) + 1)[number[left]]
-    number[goal] = GOAL
+        state_map[trap] = -1
+    is_kept = state_map >= 0
+    used = np.zeros(mdp.states, np.bool_)
+    used[state_map[is_kept]] = True
+    state_map[is_kept] = (np.cumsum(used) + 1)[state_map[is_kept]]
+    state_map[goal] = GOAL
     if trap is not None:
-        number[trap] = TRAP
-    sources = number[process.sources]
+        state_map[trap] = TRAP
+    sources = state_map[mdp.sources]
     kept = np.flatnonzero((sources > TRAP) & ~components.stays)
     if member.size:
         kept = kept[np.argsort(sources[kept], kind="stable")]
-    branches, origin = branches_of(process, kept)
+    branches, origin = branches_of(mdp, kept)
     states = int(used.sum()) + 2
     choices = np.searchsorted(sources[kept], np.arange(states + 1))
-    targets = number[process.targets[origin]].astype(np.uint32)
-    return Contraction(choices, branches, targets, number, origin, components.stays, odds=process.odds_of(origin))
+    targets = state_map[mdp.targets[origin]].astype(np.uint32)
+    return Contraction(choices, branches, targets, state_map, origin, components.stays, odds=mdp.odds_of(origin))

@@ -1,8 +1,7 @@
-"""Exact values of a process, in a time that does not depend on how rare anything is.
+"""Solves an MDP exactly, in time that is independent of how rare its events are.
 
-Strongly connected components are solved one by one, those first that others lead to. In each, a scheduler is improved
-until it is the best one (R. Howard, *Dynamic programming and Markov processes*, 1960). The values of a scheduler are
-found by eliminating one state after the other, in rational numbers of FLINT.
+The SCCs are solved in reverse topological order, each by policy iteration (R. Howard, *Dynamic programming and Markov
+processes*, 1960). A policy is evaluated by state elimination over FLINT's rationals.
 """
 
 from __future__ import annotations
@@ -22,154 +21,161 @@ from conclave.liveness.graph import UInt32Array
 from conclave.probability.process import Process
 
 Rational = Any
-"""A fraction of FLINT."""
+"""FLINT's ``fmpq``."""
 Row = tuple[Rational, dict[int, Rational]]
-"""What a choice promises: a constant, and by state the factor of its value."""
+"""The value of a choice as a linear form: a constant, and a coefficient for each state."""
 
 DENSE_FILL, MOST_DENSE = 150, 250
-"""If to eliminate a state takes so many products, and no more states than these are left, a matrix is faster."""
+"""A dense solver takes over if one elimination exceeds this fill-in and at most this many states remain."""
 
 ZERO = fmpq(0)
 
 
-def merged_choices(process: Process, weights: UInt32Array, state: int) -> list[dict[tuple[int, int], Rational]]:
-    """The choices of a state: by target and weight, the probability."""
-    found = []
-    for first, end in pairwise(process.branches[process.choices[state] : process.choices[state + 1] + 1].tolist()):
-        odds = [1] * (end - first) if process.odds is None else process.odds[first:end].tolist()
+def merged_choices(mdp: Process, weights: UInt32Array, state: int) -> list[dict[tuple[int, int], Rational]]:
+    """Return each choice of ``state`` as a map from (target, weight) to probability."""
+    choices = []
+    for first, end in pairwise(mdp.branches[mdp.choices[state] : mdp.choices[state + 1] + 1].tolist()):
+        odds = [1] * (end - first) if mdp.odds is None else mdp.odds[first:end].tolist()
         sums: dict[tuple[int, int], int] = defaultdict(int)
-        for *key, part in zip(process.targets[first:end].tolist(), weights[first:end].tolist(), odds, strict=True):
-            sums[key[0], key[1]] += part
+        for *key, share in zip(mdp.targets[first:end].tolist(), weights[first:end].tolist(), odds, strict=True):
+            sums[key[0], key[1]] += share
         total = sum(odds)
-        found.append({key: fmpq(part, total) for key, part in sums.items()})
-    return found
+        choices.append({key: fmpq(share, total) for key, share in sums.items()})
+    return choices
 
 
-def components_of(process: Process, kept: Any = None) -> Iterator[list[int]]:
-    """The strongly connected components, each after those that it leads to. kept: by branch, whether it counts."""
-    offsets, targets = process.branches[process.choices], process.targets
+def components_of(mdp: Process, kept: Any = None) -> Iterator[list[int]]:
+    """Return the SCCs in reverse topological order, using only the branches in the mask ``kept``, if given."""
+    offsets, targets = mdp.branches[mdp.choices], mdp.targets
     if kept is not None:
         offsets, targets = np.concatenate([[0], np.cumsum(kept)])[offsets], targets[kept]
-    every = np.arange(process.states)
-    _, order, bounds = strong_components(offsets, targets, np.zeros(process.states, np.int32), every)
+    roots = np.arange(mdp.states)
+    _, order, bounds = strong_components(offsets, targets, np.zeros(mdp.states, np.int32), roots)
     return (order[first:end].tolist() for first, end in pairwise(bounds.tolist()))
 
 
 def exact_values(
-    process: Process, weights: UInt32Array, most: bool, ends: Mapping[int, int], tell: Callable[[str], None]
+    mdp: Process,
+    weights: UInt32Array,
+    maximize: bool,
+    terminal_values: Mapping[int, int],
+    report: Callable[[str], None],
 ) -> list[Rational]:
-    """The largest or the smallest mean of the sum of weights, for each state. ends: what is added where runs end."""
-    values = [fmpq(ends.get(state, 0)) for state in range(process.states)]
-    done = 0
-    for component in components_of(process):
+    """Return the maximum or minimum expected total weight from each state."""
+    values = [fmpq(terminal_values.get(state, 0)) for state in range(mdp.states)]
+    solved = 0
+    for component in components_of(mdp):
         inside = set(component)
 
         def row_of(choice: Mapping[tuple[int, int], Rational], inside: set[int] = inside) -> Row:
             constant, factors = ZERO, dict[int, Rational]()
-            for (target, weight), part in choice.items():
-                constant += part * (weight if target in inside else weight + values[target])
+            for (target, weight), p in choice.items():
+                constant += p * (weight if target in inside else weight + values[target])
                 if target in inside:
-                    factors[target] = factors.get(target, ZERO) + part
+                    factors[target] = factors.get(target, ZERO) + p
             return constant, factors
 
-        def pause(done: int = done, size: int = len(component)) -> None:
+        def poll(solved: int = solved, size: int = len(component)) -> None:
             keep_going()
-            tell(f"exact values of {done} of {process.states} states, next a component of {size}")
+            report(f"exact values of {solved} of {mdp.states} states, next a component of {size}")
 
         rows = {}
         for state in component:
-            pause()
-            rows[state] = [row_of(choice) for choice in merged_choices(process, weights, state)]
+            poll()
+            rows[state] = [row_of(choice) for choice in merged_choices(mdp, weights, state)]
         if rows[component[0]]:
-            for state, value in best_values(rows, most, pause).items():
+            for state, value in best_values(rows, maximize, poll).items():
                 values[state] = value
-        done += len(component)
+        solved += len(component)
     return values
 
 
-def best_values(rows: Mapping[int, Sequence[Row]], most: bool, pause: Callable[[], None]) -> dict[int, Rational]:
-    """The values of one component, in which no scheduler can stay for ever unless that is as bad as can be."""
-    best = max if most else min
+def best_values(rows: Mapping[int, Sequence[Row]], maximize: bool, poll: Callable[[], None]) -> dict[int, Rational]:
+    """Solve one SCC by policy iteration. Staying in it forever must be impossible, or the worst possible outcome."""
+    best = max if maximize else min
     if len(rows) == 1:
         ((state, choices),) = rows.items()
-        ways = [(constant, 1 - factors.get(state, ZERO)) for constant, factors in choices]
-        return {state: best(constant / leaves for constant, leaves in ways if leaves)}
-    chosen = _ways_out(rows)
+        loops = [(constant, 1 - factors.get(state, ZERO)) for constant, factors in choices]
+        return {state: best(constant / p_exit for constant, p_exit in loops if p_exit)}
+    policy = _ways_out(rows)
     while True:
-        values, is_best = _solved(chosen, pause), True
+        values, is_optimal = _solved(policy, poll), True
         for state, choices in rows.items():
-            pause()
+            poll()
             if len(choices) > 1:
-                promised = [
-                    constant + sum(p * values[to] for to, p in factors.items()) for constant, factors in choices
+                q_values = [
+                    constant + sum(p * values[target] for target, p in factors.items()) for constant, factors in choices
                 ]
-                if best(promised) != values[state]:
-                    chosen[state], is_best = choices[promised.index(best(promised))], False
-        if is_best:
+                if best(q_values) != values[state]:
+                    policy[state], is_optimal = choices[q_values.index(best(q_values))], False
+        if is_optimal:
             return values
 
 
 def _ways_out(rows: Mapping[int, Sequence[Row]]) -> dict[int, Row]:
-    """A scheduler by which every run leaves the component."""
-    chosen, leading = {}, defaultdict(list)
+    """Return a policy that leaves the SCC with probability 1."""
+    policy, predecessors = {}, defaultdict(list)
     for state, choices in rows.items():
         for row in choices:
             if sum(row[1].values()) < 1:
-                chosen[state] = row
+                policy[state] = row
             for target in row[1]:
-                leading[target].append((state, row))
-    reached = list(chosen)
-    for target in reached:  # which grows meanwhile
-        for state, row in leading[target]:
-            if state not in chosen:
-                chosen[state] = row
+                predecessors[target].append((state, row))
+    reached = list(policy)
+    for target in reached:  # the list grows during the loop
+        for state, row in predecessors[target]:
+            if state not in policy:
+                policy[state] = row
                 reached.append(state)
-    return chosen
+    return policy
 
 
-def _solved(rows: Mapping[int, Row], pause: Callable[[], None]) -> dict[int, Rational]:
-    """The solution of linear equations. The state is eliminated next that takes the fewest products (Markowitz)."""
+def _solved(rows: Mapping[int, Row], poll: Callable[[], None]) -> dict[int, Rational]:
+    """Solve a sparse linear system, always eliminating the state with the least fill-in (Markowitz's rule)."""
     constants = {state: row[0] for state, row in rows.items()}
     factors = {state: dict(row[1]) for state, row in rows.items()}
     readers: dict[int, set[int]] = {state: set() for state in rows}
     for state, row in factors.items():
         for target in row:
             readers[target].add(state)
-    waiting = sorted((len(readers[state]) * len(factors[state]), state) for state in rows)
-    gone: list[tuple[int, dict[int, Rational]]] = []
-    while waiting:
-        pause()
-        known, state = heapq.heappop(waiting)
-        products = len(readers[state]) * len(factors[state])
-        if products > known:
-            heapq.heappush(waiting, (products, state))
+    heap = sorted((len(readers[state]) * len(factors[state]), state) for state in rows)
+    eliminated: list[tuple[int, dict[int, Rational]]] = []
+    while heap:
+        poll()
+        queued_cost, state = heapq.heappop(heap)
+        fill_in = len(readers[state]) * len(factors[state])
+        if fill_in > queued_cost:
+            heapq.heappush(heap, (fill_in, state))
             continue
-        if products > DENSE_FILL and len(factors) <= MOST_DENSE:
+        if fill_in > DENSE_FILL and len(factors) <= MOST_DENSE:
             break
-        own = factors.pop(state)
-        if state in own:
-            leaves = 1 - own.pop(state)
-            own, constants[state] = {target: part / leaves for target, part in own.items()}, constants[state] / leaves
-        for target in own:
+        equation = factors.pop(state)
+        if state in equation:
+            p_exit = 1 - equation.pop(state)
+            equation, constants[state] = (
+                {target: p / p_exit for target, p in equation.items()},
+                constants[state] / p_exit,
+            )
+        for target in equation:
             readers[target].discard(state)
         for reader in readers.pop(state) - {state}:
-            theirs = factors[reader]
-            part = theirs.pop(state)
-            constants[reader] += part * constants[state]
-            for target, factor in own.items():
-                theirs[target] = theirs.get(target, ZERO) + part * factor
+            reader_row = factors[reader]
+            p = reader_row.pop(state)
+            constants[reader] += p * constants[state]
+            for target, factor in equation.items():
+                reader_row[target] = reader_row.get(target, ZERO) + p * factor
                 readers[target].add(reader)
-        gone.append((state, own))
+        eliminated.append((state, equation))
     values = _by_matrix(constants, factors) if factors else {}
-    for state, own in reversed(gone):
-        pause()
-        values[state] = constants[state] + sum(part * values[target] for target, part in own.items())
+    for state, equation in reversed(eliminated):
+        poll()
+        values[state] = constants[state] + sum(p * values[target] for target, p in equation.items())
     return values
 
 
 def _by_matrix(constants: Mapping[int, Rational], factors: Mapping[int, Mapping[int, Rational]]) -> dict[int, Rational]:
     matrix = fmpq_mat(
-        [[(state == other) - row.get(other, ZERO) for other in factors] for state, row in factors.items()]
+        [[(state == column) - row.get(column, ZERO) for column in factors] for state, row in factors.items()]
     )
     solution = matrix.solve(fmpq_mat([[constants[state]] for state in factors]))
     return dict(zip(factors, solution.entries(), strict=True))

@@ -1,7 +1,6 @@
-"""What decision processes are asked in machine code: who can stay, and what values come to, in whole numbers.
+"""Kernels for MDPs: pruning for end components, and one sweep of value iteration.
 
-A process is made of states, the choices of each (``choices``, one more than states, are offsets), the branches of each
-choice (``branches``, one more than choices), of which one is drawn, and where each leads (``targets``).
+``choices``, ``branches`` and ``targets`` are the arrays of an ``Mdp``.
 """
 
 from __future__ import annotations
@@ -14,14 +13,14 @@ TOO_LARGE = -1
 
 @export
 def keep_staying(choices: Longs, branches: Longs, targets: Halves, states: int, inside: Bytes) -> int:
-    """Leave those states that have no choice whose branches all stay among them; how many remain."""
+    """Repeatedly unmark the states that have no choice that stays ``inside``. Return how many remain."""
     changed = True
-    left = 0
+    remaining = 0
     while changed:
         changed = False
-        left = 0
-        for back in range(states):
-            state = states - 1 - back
+        remaining = 0
+        for i in range(states):
+            state = states - 1 - i
             if inside[state] == 0:
                 continue
             stays = False
@@ -34,11 +33,11 @@ def keep_staying(choices: Longs, branches: Longs, targets: Halves, states: int, 
                 if stays:
                     break
             if stays:
-                left += 1
+                remaining += 1
             else:
                 inside[state] = 0
                 changed = True
-    return left
+    return remaining
 
 
 @export
@@ -50,40 +49,38 @@ def raise_values(
     has_odds: int,
     weights: Halves,
     states: int,
-    most: int,
-    one: int,
-    earlier: int,
+    maximize: int,
+    scale: int,
+    stride: int,
     row: int,
     limit: int,
     values: Longs,
 ) -> int:
-    """Raise the value of each state to what its best choice promises, once; how many grew, or ``TOO_LARGE``.
+    """Apply one Bellman update in place, rounding down. Return how many values grew, or ``TOO_LARGE``.
 
-    A choice promises the mean of its branches by their odds, if there are any, rounded down: the value of where a
-    branch leads, and ``one`` for each unit of its weight.
-
-    most: whether the best choice is the one that promises most, or least. The values begin at
-    ``row``; those that a branch looks at are, for each unit of its weight, ``earlier`` places before.
+    A branch is worth its target's value plus ``weight * scale``, and a choice the mean of its branches by their odds.
+    The current values start at index ``row``. A branch reads its target's value ``weight * stride`` entries earlier,
+    which supports cost-bounded reachability.
     """
     grown = 0
-    for back in range(states):
-        state = states - 1 - back
+    for i in range(states):
+        state = states - 1 - i
         best = TOO_LARGE
         for choice in range(choices[state], choices[state + 1]):
             first = branches[choice]
             end = branches[choice + 1]
             total = 0
-            parts = 0
+            total_odds = 0
             for branch in range(first, end):
                 weight = weights[branch]
-                part = 1
+                share = 1
                 if has_odds != 0:
-                    part = odds[branch]
-                total += part * (values[row + targets[branch] - weight * earlier] + weight * one)
-                parts += part
-            if parts > 1:
-                total = divided(total, parts)
-            if best < 0 or (total > best if most != 0 else total < best):
+                    share = odds[branch]
+                total += share * (values[row + targets[branch] - weight * stride] + weight * scale)
+                total_odds += share
+            if total_odds > 1:
+                total = divided(total, total_odds)
+            if best < 0 or (total > best if maximize != 0 else total < best):
                 best = total
         if best > values[row + state]:
             if best > limit:

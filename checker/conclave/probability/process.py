@@ -1,4 +1,4 @@
-"""A state graph as a Markov decision process: a scheduler chooses a step, then what the step draws is drawn."""
+"""Converts a state graph to a Markov decision process: a scheduler picks a step, and chance picks its outcome."""
 
 from __future__ import annotations
 
@@ -18,18 +18,19 @@ from conclave.liveness.run_graph import RunGraph
 from conclave.liveness.stuttering import idle_states, inserted
 
 PER_TRANSITION = 96
-"""Bytes that a process takes, and all that is done with it."""
+"""Memory for the MDP, including its analysis."""
 COARSE = 1 << 20
-"""The odds of a choice add up to so much at most, if their products with values are to fit into a word."""
+"""Limit on the sum of a choice's odds, so that their products with values fit into a machine word."""
 
 
 @dataclass(frozen=True)
 class Process:
-    """States, what can be chosen in each, and what can come of that.
+    """An MDP in nested compressed sparse rows: states have choices, and choices have random branches.
 
-    choices: int64 (states + 1): the choices of state s are those from ``choices[s]`` to ``choices[s + 1]``. branches:
-    int64 (choices + 1): in the same way the branches of a choice. targets: uint32: where each branch leads. odds:
-    whole numbers above 0, in whose proportion the branches of a choice are drawn; None if all are as likely.
+    choices: the choices of state s are ``range(choices[s], choices[s + 1])``.
+    branches: likewise, the offsets of the branches of each choice.
+    targets: the target state of each branch.
+    odds: positive integers proportional to the probabilities within each choice; None if uniform.
     """
 
     choices: Int64Array
@@ -39,29 +40,26 @@ class Process:
 
     @property
     def totals(self) -> NDArray[Any]:
-        """For each choice the sum of its odds."""
+        """The sum of the odds of each choice."""
         if self.odds is None or not self.odds.size:
             return np.diff(self.branches)
         return np.asarray(np.add.reduceat(self.odds, self.branches[:-1]))
 
     @cached_property
     def is_coarse(self) -> bool:
-        """Whether its odds are small enough for machine code."""
         return bool(self.totals.max(initial=1) <= COARSE)
 
     @property
     def arrays(self) -> tuple[Any, ...]:
-        """What kernels take of a process that is coarse."""
+        """The arguments that describe this MDP to a kernel. Requires ``fits_kernels``."""
         odds = np.empty(0, np.uint32) if self.odds is None else self.odds.astype(np.uint32)
         return self.choices, self.branches, self.targets, odds, odds.size
 
-    def odds_of(self, places: Int64Array) -> NDArray[Any] | None:
-        """The odds of some branches."""
-        return None if self.odds is None else self.odds[places]
+    def odds_of(self, branches: Int64Array) -> NDArray[Any] | None:
+        return None if self.odds is None else self.odds[branches]
 
     @property
     def states(self) -> int:
-        """The number of states."""
         return int(self.choices.size) - 1
 
     @property
@@ -71,91 +69,90 @@ class Process:
 
     @property
     def draws(self) -> bool:
-        """Whether anything is drawn, and not only chosen."""
+        """Whether some choice has more than one branch."""
         return self.branches.size <= self.targets.size
 
-    def all_of(self, branches: BoolArray) -> BoolArray:
-        """For each choice whether something is true of all its branches."""
-        return np.logical_and.reduceat(branches, self.branches[:-1]) if branches.size else branches
+    def all_of(self, mask: BoolArray) -> BoolArray:
+        """Return, for each choice, whether all its branches are in ``mask``."""
+        return np.logical_and.reduceat(mask, self.branches[:-1]) if mask.size else mask
 
 
 @dataclass(frozen=True)
 class Steps(Process):
-    """The process that a model is.
+    """The MDP of a model, linked to its state graph.
 
-    labels: for each choice the label of one of its steps in the state graph. transitions: int64, for each branch the
-    transition there. Both are -1 where a run stays because nothing has to happen.
+    labels: for each choice, the label of one of its transitions; -1 for stuttering.
+    transitions: for each branch, the index of its transition; -1 for stuttering.
     """
 
     labels: Int64Array
     transitions: Int64Array
 
     def groups(self, fairness: Fairness) -> Int32Array:
-        """For each choice its fairness group, or -1."""
+        """Return the fairness group of each choice, or -1."""
         return np.append(fairness.group_of_label, np.int32(-1))[self.labels]
 
-    def weights(self, of_transitions: NDArray[Any]) -> UInt32Array:
-        """For each branch the weight of its transition."""
-        return np.append(of_transitions, 0).astype(np.uint32)[self.transitions]
+    def weights(self, costs: NDArray[Any]) -> UInt32Array:
+        """Translate costs per transition to weights per branch."""
+        return np.append(costs, 0).astype(np.uint32)[self.transitions]
 
 
 def steps_of(runs: RunGraph) -> Steps:
-    """The states and steps of a model as a process, in which a run may stay where nothing has to happen.
+    """Build the MDP of a model, with a stuttering choice in each idle or terminal state.
 
-    Raises ``ModelMistake`` where a step can draw some of its values and not others, ``MemoryError`` where there is no
-    room.
+    Raise ``ModelMistake`` if a guard depends on a random value, and ``MemoryError`` if the MDP does not fit.
     """
     graph = runs.graph
     if runs.room < PER_TRANSITION * graph.transitions:
         raise MemoryError(f"probabilities take {PER_TRANSITION * graph.transitions >> 20} MB more")
-    of_label, rules = runs.labels.choices()
+    choice_of_label, rules = runs.labels.choices()
     idle = idle_states(graph.offsets, graph.labels, runs.fairness.group_of_label)
-    rests = np.union1d(idle, np.flatnonzero(graph.terminal))
-    label = of_label.size
+    stuttering = np.union1d(idle, np.flatnonzero(graph.terminal))
+    label = choice_of_label.size
     offsets, targets, labels = inserted(
-        graph.offsets, graph.targets, graph.labels, rests, rests.astype(np.uint32), label, graph.states
+        graph.offsets, graph.targets, graph.labels, stuttering, stuttering.astype(np.uint32), label, graph.states
     )
-    transitions = np.insert(np.arange(graph.transitions), graph.offsets[rests + 1], -1)
-    chosen = np.append(of_label, np.int32(len(rules)))[labels]
-    begins = np.zeros(targets.size, np.bool_)
-    begins[offsets[:-1]] = True
-    if (~begins[1:] & (chosen[1:] < chosen[:-1])).any():  # what is drawn is not the last parameter of a rule
+    transitions = np.insert(np.arange(graph.transitions), graph.offsets[stuttering + 1], -1)
+    chosen = np.append(choice_of_label, np.int32(len(rules)))[labels]
+    starts_choice = np.zeros(targets.size, np.bool_)
+    starts_choice[offsets[:-1]] = True
+    if (~starts_choice[1:] & (chosen[1:] < chosen[:-1])).any():  # a random parameter is not the rule's last
         order = np.lexsort((chosen, np.repeat(np.arange(graph.states), np.diff(offsets))))
         targets, labels, transitions, chosen = targets[order], labels[order], transitions[order], chosen[order]
-    begins[1:] |= chosen[1:] != chosen[:-1]
-    first = np.flatnonzero(begins)
+    starts_choice[1:] |= chosen[1:] != chosen[:-1]
+    first = np.flatnonzero(starts_choice)
     branches = np.append(first, targets.size)
     _demand_whole(rules, chosen[first], np.diff(branches))
     labels_or_none = np.where(labels[first] == label, -1, labels[first].astype(np.int64))
-    steps = Steps(np.searchsorted(branches, offsets), branches, targets, labels_or_none, transitions)
+    mdp = Steps(np.searchsorted(branches, offsets), branches, targets, labels_or_none, transitions)
     is_weighted = any(parameter.probabilities for rule in rules for parameter in rule.parameters)
-    return replace(steps, odds=_odds(runs, labels, label)) if is_weighted else steps
+    return replace(mdp, odds=_odds(runs, labels, label)) if is_weighted else mdp
 
 
-def _odds(runs: RunGraph, labels: UInt32Array, staying: int) -> NDArray[Any]:
-    """For each of some labels, the odds of what its step draws."""
-    system, (used, places) = runs.exploration.system, np.unique(labels, return_inverse=True)
+def _odds(runs: RunGraph, labels: UInt32Array, stutter_label: int) -> NDArray[Any]:
+    """Return the odds of the random outcome that each label stands for."""
+    system, (used, index_of) = runs.exploration.system, np.unique(labels, return_inverse=True)
     odds = [1] * used.size
-    for k, label in enumerate(used[used != staying].tolist()):
+    for k, label in enumerate(used[used != stutter_label].tolist()):
         block = system.block_of(runs.labels.original(label))
         values = {argument.name: argument.value for argument in block.arguments}
-        for one in system.rules[block.rule].parameters:
-            if one.probabilities:
-                common = math.lcm(*(part.denominator for _, part in one.probabilities))
-                odds[k] *= int(dict(one.probabilities)[values[one.name]] * common)
-    return np.asarray(np.array(odds, np.int64 if max(odds) <= COARSE else object)[places])
+        for parameter in system.rules[block.rule].parameters:
+            if parameter.probabilities:
+                common = math.lcm(*(p.denominator for _, p in parameter.probabilities))
+                odds[k] *= int(dict(parameter.probabilities)[values[parameter.name]] * common)
+    return np.asarray(np.array(odds, np.int64 if max(odds) <= COARSE else object)[index_of])
 
 
 def _demand_whole(rules: list[Rule], chosen: Int32Array, sizes: Int64Array) -> None:
-    """Raise ``ModelMistake`` unless each choice has a branch for all that may be drawn."""
-    wanted = np.ones(len(rules) + 1, np.int64)
+    """Raise ``ModelMistake`` unless each choice has a branch for every random outcome."""
+    expected = np.ones(len(rules) + 1, np.int64)
     for k, rule in enumerate(rules):
         for parameter in rule.parameters:
             if parameter.drawn:
-                wanted[k] *= len(parameter.probabilities) or parameter.type.size
-    lacking = np.flatnonzero(sizes != wanted[chosen])
-    if lacking.size:
-        rule = rules[chosen[lacking[0]]]
+                expected[k] *= len(parameter.probabilities) or parameter.type.size
+    incomplete = np.flatnonzero(sizes != expected[chosen])
+    if incomplete.size:
+        rule = rules[chosen[incomplete[0]]]
         raise ModelMistake(
             f"{rule.name} is enabled for some of the values that it chooses at random, but not for others",
             "its when(...) must not depend on the random value; if a value does not fit, let the step do nothing",

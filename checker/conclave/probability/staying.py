@@ -1,8 +1,8 @@
-"""Where runs can stay for ever whatever is drawn: end components, and those in which a fair run can stay.
+"""Maximal end components of an MDP, and the traps among them: those in which a fair run can stay forever.
 
-An end component is a set of states, with choices whose branches all stay in it, each state of which can be reached from
-each other (L. de Alfaro, *Formal verification of probabilistic systems*, Stanford 1997). With probability 1 a run ends
-up in one of them, and does again and again all that it chooses there again and again.
+An end component is a set of states and choices that is strongly connected and that no branch leaves. With probability
+1, the states and choices that a run visits infinitely often form one (L. de Alfaro, *Formal verification of
+probabilistic systems*, Stanford 1997).
 """
 
 from __future__ import annotations
@@ -22,78 +22,77 @@ from conclave.probability.process import Process, Steps
 
 @dataclass(frozen=True)
 class EndComponents:
-    """The largest end components: of each state the number of its own, or -1; and the choices that stay in theirs."""
+    """The maximal end component of each state (or -1), and the mask of the choices that stay in theirs."""
 
     of_state: Int32Array
     stays: BoolArray
 
     @property
     def exist(self) -> bool:
-        """Whether there is any."""
         return bool((self.of_state >= 0).any())
 
 
-def end_components(process: Process, inside: BoolArray, allowed: BoolArray | None = None) -> EndComponents:
-    """The largest end components among some of the states; allowed: by branch, whether a run may go there."""
+def end_components(mdp: Process, inside: BoolArray, allowed: BoolArray | None = None) -> EndComponents:
+    """Decompose the states ``inside`` by iterated SCC refinement, using only the ``allowed`` branches, if given."""
     region = inside.astype(np.uint8)
-    arrays = process.choices, process.branches, process.targets
-    component = np.full(process.states, -1, np.int32)
-    stays = np.zeros(process.branches.size - 1, np.bool_)
-    if not call(keep_staying, *arrays, process.states, region):
+    arrays = mdp.choices, mdp.branches, mdp.targets
+    component = np.full(mdp.states, -1, np.int32)
+    stays = np.zeros(mdp.branches.size - 1, np.bool_)
+    if not call(keep_staying, *arrays, mdp.states, region):
         return EndComponents(component, stays)
     component[region == 1] = 0
-    sources = process.sources
-    of_branch = np.repeat(sources, np.diff(process.branches))
+    sources = mdp.sources
+    branch_source = np.repeat(sources, np.diff(mdp.branches))
     while True:
-        within = (component[process.targets] == component[of_branch]) & (component[of_branch] >= 0)
-        stays = process.all_of(within if allowed is None else within & allowed)
-        lives = np.zeros(process.states, np.bool_)
-        lives[sources[stays]] = True
-        kept = np.repeat(stays, np.diff(process.branches))
-        degrees = np.bincount(of_branch[kept], minlength=process.states)
+        is_inner = (component[mdp.targets] == component[branch_source]) & (component[branch_source] >= 0)
+        stays = mdp.all_of(is_inner if allowed is None else is_inner & allowed)
+        can_stay = np.zeros(mdp.states, np.bool_)
+        can_stay[sources[stays]] = True
+        kept = np.repeat(stays, np.diff(mdp.branches))
+        degrees = np.bincount(branch_source[kept], minlength=mdp.states)
         offsets = np.concatenate([[0], np.cumsum(degrees)])
-        before = np.where(lives, component, np.int32(-1))
-        found, _, _ = strong_components(offsets, process.targets[kept], before, np.flatnonzero(lives))
-        if np.array_equal(lives, component >= 0) and found.max(initial=-1) == component.max(initial=-1):
-            return EndComponents(found, stays)
-        component = found
+        regions = np.where(can_stay, component, np.int32(-1))
+        refined, _, _ = strong_components(offsets, mdp.targets[kept], regions, np.flatnonzero(can_stay))
+        if np.array_equal(can_stay, component >= 0) and refined.max(initial=-1) == component.max(initial=-1):
+            return EndComponents(refined, stays)
+        component = refined
 
 
-def traps(steps: Steps, components: EndComponents, fairness: Fairness, needed: Sequence[BoolArray] = ()) -> BoolArray:
-    """The states of those end components in some part of which a fair run can stay for ever.
+def traps(mdp: Steps, components: EndComponents, fairness: Fairness, needed: Sequence[BoolArray] = ()) -> BoolArray:
+    """Return the states of the maximal end components that contain a fair end component.
 
-    needed: sets of choices, of each of which it has to take some again and again.
+    needed: sets of choices, each of which the run must take infinitely often.
     """
-    groups = steps.groups(fairness)
+    groups = mdp.groups(fairness)
     strong = np.array([kind is Kind.STRONG for kind in fairness.kinds], np.bool_)
-    sources, found = steps.sources, np.zeros(steps.states, np.bool_)
+    sources, is_fair = mdp.sources, np.zeros(mdp.states, np.bool_)
     of_state, stays = components.of_state, components.stays
     while (of_state >= 0).any():
         sizes = np.bincount(of_state[of_state >= 0])
-        owed = np.flatnonzero((of_state[sources] >= 0) & (groups >= 0))
-        # each group that is possible somewhere in a component: in how many of its states, and whether it can be taken
-        keys, place, states = np.unique(
-            of_state[sources[owed]].astype(np.int64) * strong.size + groups[owed],
+        fair_choices = np.flatnonzero((of_state[sources] >= 0) & (groups >= 0))
+        # For each group enabled in a component: how many states enable it, and whether it can be taken inside.
+        keys, key_index, enabled_count = np.unique(
+            of_state[sources[fair_choices]].astype(np.int64) * strong.size + groups[fair_choices],
             return_inverse=True,
             return_counts=True,
         )
         component, group = np.divmod(keys, max(strong.size, 1))
-        missed = np.bincount(place, stays[owed], keys.size) == 0
-        hopeless = np.zeros(sizes.size, np.bool_)
-        hopeless[component[missed & ~strong[group] & (states == sizes[component])]] = True
-        for some in needed:
-            lively = np.zeros(sizes.size, np.bool_)
-            lively[of_state[sources[stays & some & (of_state[sources] >= 0)]]] = True
-            hopeless |= ~lively
-        # what is strongly fair and cannot be taken must not be possible: look again without the states where it is
-        left_out = np.zeros(steps.states, np.bool_)
-        left_out[sources[owed[(missed & strong[group])[place]]]] = True
+        is_starved = np.bincount(key_index, stays[fair_choices], keys.size) == 0
+        is_unfair = np.zeros(sizes.size, np.bool_)
+        is_unfair[component[is_starved & ~strong[group] & (enabled_count == sizes[component])]] = True
+        for required in needed:
+            is_met = np.zeros(sizes.size, np.bool_)
+            is_met[of_state[sources[stays & required & (of_state[sources] >= 0)]]] = True
+            is_unfair |= ~is_met
+        # Streett refinement: remove the states that enable a starved, strongly fair group.
+        is_removed = np.zeros(mdp.states, np.bool_)
+        is_removed[sources[fair_choices[(is_starved & strong[group])[key_index]]]] = True
         shrinks = np.zeros(sizes.size, np.bool_)
-        shrinks[of_state[left_out]] = True
+        shrinks[of_state[is_removed]] = True
         member = of_state >= 0
-        found[member] |= ~(hopeless | shrinks)[of_state[member]]
-        again = member & ~left_out
-        again[member] &= (shrinks & ~hopeless)[of_state[member]]
-        smaller = end_components(steps, again)
-        of_state, stays = smaller.of_state, smaller.stays
-    return np.isin(components.of_state, np.unique(components.of_state[found])) if found.any() else found
+        is_fair[member] |= ~(is_unfair | shrinks)[of_state[member]]
+        undecided = member & ~is_removed
+        undecided[member] &= (shrinks & ~is_unfair)[of_state[member]]
+        refined = end_components(mdp, undecided)
+        of_state, stays = refined.of_state, refined.stays
+    return np.isin(components.of_state, np.unique(components.of_state[is_fair])) if is_fair.any() else is_fair

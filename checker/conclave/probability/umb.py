@@ -1,6 +1,7 @@
-"""A process as a file that Storm and other probabilistic model checkers read: UMB, an archive of plain arrays.
+"""Exports an MDP for Storm and other probabilistic model checkers.
 
-See the *unified Markov binary format* (https://pmc-tools.github.io/umb/). Numbers are little-endian.
+The format is the *unified Markov binary format* (https://pmc-tools.github.io/umb/), a tar archive of little-endian
+arrays.
 """
 
 from __future__ import annotations
@@ -21,68 +22,70 @@ from conclave.probability.process import Steps
 
 _DOUBLE, _BOOL = {"type": "double", "size": 64}, {"type": "bool", "size": 1}
 _KEYWORDS = {"true", "false", "min", "max", "multi", "quantile"}
-"""What Storm's formulas do not take as a name."""
+"""Reserved words of Storm's property language."""
 
 
-def umb_archive(steps: Steps, initial: Int64Array, goal: BoolArray, weights: Mapping[str, NDArray[Any]]) -> bytes:
-    """The archive: states with the label ``goal``, and a reward for each choice for all that has a weight.
+def umb_archive(mdp: Steps, initial: Int64Array, goal: BoolArray, weights: Mapping[str, NDArray[Any]]) -> bytes:
+    """Return the archive, with the state label ``goal`` and a reward structure for each entry of ``weights``.
 
-    weights: by name, for each transition of the state graph.
+    weights: for each counter, the cost of each transition of the state graph.
     """
-    # a state is named once for each choice, with all that leads there
-    choice = np.repeat(np.arange(steps.labels.size), np.diff(steps.branches))
-    order = np.lexsort((steps.targets, choice))
-    targets, choice = steps.targets[order], choice[order]
+    # Merge the branches of a choice that share a target.
+    choice = np.repeat(np.arange(mdp.labels.size), np.diff(mdp.branches))
+    order = np.lexsort((mdp.targets, choice))
+    targets, choice = mdp.targets[order], choice[order]
     first = np.flatnonzero(np.append(True, (choice[1:] != choice[:-1]) | (targets[1:] != targets[:-1])))
-    sizes = np.diff(steps.branches)
-    odds = np.ones(targets.size, np.int64) if steps.odds is None else steps.odds
-    parts = (odds / np.repeat(steps.totals, sizes)).astype(np.float64)
-    probability = (np.add.reduceat(odds[order], first) / steps.totals[choice[first]]).astype(np.float64)
+    sizes = np.diff(mdp.branches)
+    odds = np.ones(targets.size, np.int64) if mdp.odds is None else mdp.odds
+    branch_probability = (odds / np.repeat(mdp.totals, sizes)).astype(np.float64)
+    probability = (np.add.reduceat(odds[order], first) / mdp.totals[choice[first]]).astype(np.float64)
     names = reward_names(weights)
-    starts = np.zeros(steps.states, np.bool_)
+    starts = np.zeros(mdp.states, np.bool_)
     starts[initial] = True
     files: dict[str, bytes] = {
-        "index.json": json.dumps(_index(steps, initial.size, first.size, list(names.values()))).encode(),
-        "state-to-choices.bin": steps.choices.astype("<u8").tobytes(),
+        "index.json": json.dumps(_index(mdp, initial.size, first.size, list(names.values()))).encode(),
+        "state-to-choices.bin": mdp.choices.astype("<u8").tobytes(),
         "state-is-initial.bin": _bits(starts),
         "choice-to-branches.bin": np.searchsorted(choice[first], np.arange(sizes.size + 1)).astype("<u8").tobytes(),
         "branch-to-target.bin": targets[first].astype("<u8").tobytes(),
         "branch-to-probability.bin": probability.astype("<f8").tobytes(),
         "annotations/aps/goal/states/values.bin": _bits(goal),
     }
-    for what, of_transitions in weights.items():
-        mean = np.add.reduceat(steps.weights(of_transitions) * parts, steps.branches[:-1])
-        files[f"annotations/rewards/{names[what]}/choices/values.bin"] = mean.astype("<f8").tobytes()
-    target = io.BytesIO()
-    with tarfile.open(fileobj=target, mode="w") as archive:
+    for counter, costs in weights.items():
+        mean = np.add.reduceat(mdp.weights(costs) * branch_probability, mdp.branches[:-1])
+        files[f"annotations/rewards/{names[counter]}/choices/values.bin"] = mean.astype("<f8").tobytes()
+    buffer = io.BytesIO()
+    with tarfile.open(fileobj=buffer, mode="w") as archive:
         for name, data in files.items():
             entry = tarfile.TarInfo(name)
             entry.size = len(data)
             archive.addfile(entry, io.BytesIO(data))
-    return target.getvalue()
+    return buffer.getvalue()
 
 
 def reward_names(counters: Iterable[str]) -> dict[str, str]:
-    """By counter, a name that is one of a folder in the archive, and that a formula may have."""
-    found: dict[str, str] = {}
-    for what in counters:
-        name = re.sub(r"[^a-z0-9_]+", "_", what.lower())[:40].strip("_")
+    """Give each counter a unique name that is valid both as a folder in the archive and in a formula."""
+    names: dict[str, str] = {}
+    for counter in counters:
+        name = re.sub(r"[^a-z0-9_]+", "_", counter.lower())[:40].strip("_")
         name = name if name[:1].isalpha() and name not in _KEYWORDS else f"count_{name}".rstrip("_")
-        found[what] = next(one for one in chain([name], (f"{name}_{k}" for k in count(2))) if one not in found.values())
-    return found
+        names[counter] = next(
+            unique for unique in chain([name], (f"{name}_{k}" for k in count(2))) if unique not in names.values()
+        )
+    return names
 
 
-def _index(steps: Steps, initial: int, branches: int, rewards: list[str]) -> dict[str, Any]:
-    """What the arrays are."""
+def _index(mdp: Steps, initial: int, branches: int, rewards: list[str]) -> dict[str, Any]:
+    """Return the contents of ``index.json``."""
     return {
         "format-version": 1,
         "format-revision": 0,
         "transition-system": {
             "time": "discrete",
             "#players": 1,
-            "#states": steps.states,
+            "#states": mdp.states,
             "#initial-states": initial,
-            "#choices": int(steps.labels.size),
+            "#choices": int(mdp.labels.size),
             "#choice-actions": 0,
             "#branches": branches,
             "#branch-actions": 0,
@@ -91,12 +94,12 @@ def _index(steps: Steps, initial: int, branches: int, rewards: list[str]) -> dic
         },
         "annotations": {
             "aps": {"goal": {"alias": "goal", "applies-to": ["states"], "type": _BOOL}},
-            "rewards": {what: {"alias": what, "applies-to": ["choices"], "type": _DOUBLE} for what in rewards},
+            "rewards": {name: {"alias": name, "applies-to": ["choices"], "type": _DOUBLE} for name in rewards},
         },
     }
 
 
-def _bits(of: BoolArray) -> bytes:
-    """A bit for each, the lowest first, in whole words."""
-    packed = np.packbits(of, bitorder="little").tobytes()
+def _bits(mask: BoolArray) -> bytes:
+    """Pack a mask with the lowest bit first, padded to 64-bit words."""
+    packed = np.packbits(mask, bitorder="little").tobytes()
     return packed + bytes(-len(packed) % 8)

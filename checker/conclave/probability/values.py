@@ -1,10 +1,11 @@
-"""What the best and the worst scheduler make of a process: sums and probabilities, as fractions or with a proven error.
+"""Optimal probabilities and expected costs of an MDP, as exact fractions or with a proven error bound.
 
-A small process is solved exactly (see ``exact``), as is a large one in which iteration does not soon get to an end. Of
-others, fractions are guessed, and proved by putting them into the equations, in whole numbers. Where none are found,
-values are whole numbers of a small unit that have grown as far as they do when always rounded down (see ``climbing``).
-Each is too small, by less than as many units as a run takes steps on average: to add to the values so many units for
-each state gives numbers that no step can raise any more, and such are never too small.
+A small MDP is solved exactly (``policy_iteration.py``), and so is a large one that converges slowly. Otherwise
+``value_iteration.py`` approximates the values, from which fractions are guessed and then verified against the Bellman
+equations in integers.
+
+If no guess succeeds, the result is the fixpoint of rounding down. It is too small by less than one unit per expected
+step: adding that much to each state gives a vector that no Bellman update raises, hence an upper bound.
 """
 
 from __future__ import annotations
@@ -25,26 +26,26 @@ from conclave.probability.exact import exact_values
 from conclave.runs.chances import Value
 
 USUAL_LENGTH = 1000
-"""Where runs take no more steps on average, values are as near to the truth as guesses suppose: so many units."""
+"""Guesses assume an error of at most this many units, which holds if runs are no longer than this on average."""
 SMALL = 300
-"""Up to so many states, exact values are found at once."""
+"""Smaller MDPs skip value iteration."""
 DIGITS = 10**8
-"""A range is narrow enough if it is so many times smaller than its value; of a probability also than what it lacks."""
+"""An interval is accepted if the value, and for a probability also its complement, is this many times its width."""
 
 
 Whole = NDArray[Any]
-"""Whole numbers of 64 bits; or exact numbers of any size, which takes longer."""
+"""An array of int64, or a slower one of exact Python numbers."""
 
 
 CLEAR = 0.01
-"""With more doubt about a number, it says nothing."""
+"""With more uncertainty, being close to an integer is no evidence."""
 
 
 @dataclass(frozen=True)
 class Solution:
-    """The largest or the smallest mean of the sum of weights until runs are over, for every state of a process.
+    """The maximum or minimum expected total weight from every state of an MDP.
 
-    values: in units of which so many are ``one``; rounded down, unless ``is_exact``. most: whether it is the largest.
+    values: the values times ``scale``, rounded down unless ``is_exact``.
     """
 
     process: Contraction
@@ -55,167 +56,164 @@ class Solution:
     is_exact: bool
 
     def at(self, state: int) -> Fraction:
-        """The value of a state."""
         value = self.values[state]
         return Fraction(int(value.numerator), int(value.denominator) * self.one)
 
     def first(self, initial: Int64Array) -> int:
-        """The initial state that is best for a scheduler that wants that much, or that little."""
         return int(initial[(np.argmax if self.most else np.argmin)(self.values[initial])])
 
     def choices(self) -> Int64Array:
-        """For each state a choice that keeps to the value; -1 where there is nothing to choose."""
-        process = self.process
-        gaps = gaps_of(process, self.weights, self.values, self.one)
-        keep = gaps == 0 if self.is_exact else gaps // process.totals == 0
-        best = np.flatnonzero(keep)[::-1]
-        found: Int64Array = np.full(process.states, -1, np.int64)
-        found[process.sources[best]] = best
-        return found
+        """Return an optimal choice for each state, or -1 if it has no choices."""
+        mdp = self.process
+        gaps = gaps_of(mdp, self.weights, self.values, self.one)
+        is_optimal = gaps == 0 if self.is_exact else gaps // mdp.totals == 0
+        best = np.flatnonzero(is_optimal)[::-1]
+        chosen: Int64Array = np.full(mdp.states, -1, np.int64)
+        chosen[mdp.sources[best]] = best
+        return chosen
 
 
 class Solver:
-    """Solves processes for their initial states. tell: is told what it is at.
+    """Solves MDPs and reports its progress. ``lower_bound`` is the best bound so far on the current value."""
 
-    reached: what the value that it works on is at least.
-    """
-
-    def __init__(self, tell: Callable[[str], None]) -> None:
-        self._tell = tell
+    def __init__(self, report: Callable[[str], None]) -> None:
+        self._tell = report
         self.reached = Fraction(0)
 
     def value(
         self,
-        process: Contraction,
+        mdp: Contraction,
         weights: UInt32Array,
-        most: bool,
+        maximize: bool,
         initial: Int64Array,
         at_trap: int = 0,
         least: Solution | None = None,
         is_mean: bool = False,
     ) -> tuple[Value, Solution]:
-        """The value of the best initial state, or the mean of all: a fraction that is proved, or else a narrow range.
+        """Return the value of the best initial state, or the mean over all: an exact fraction or a narrow interval.
 
-        at_trap: is added in a trap. least: for most, what is least, if that is known: often it is the same.
+        trap_value: the value of the ``TRAP`` state.
+        minimum: the minimizing solution, if known. It is tried first, since it often is the maximum, too.
         """
-        starts, self.reached = process.number[initial], Fraction(0)
-        found: Solution | None
+        starts, self.reached = mdp.number[initial], Fraction(0)
+        result: Solution | None
 
-        def of(solution: Solution) -> Fraction:
+        def initial_value(solution: Solution) -> Fraction:
             return (
                 sum(map(solution.at, starts), Fraction(0)) / starts.size
                 if is_mean
                 else solution.at(solution.first(starts))
             )
 
-        def tell(values: Int64Array, one: int) -> None:
-            self.reached = max(self.reached, Fraction(int(values[starts].min()), one))
+        def on_sweep(values: Int64Array, scale: int) -> None:
+            self.reached = max(self.reached, Fraction(int(values[starts].min()), scale))
             self._tell(f"iteration has come to {float(self.reached):.6g}")
 
-        if least is not None and least.is_exact and solves(process, weights, most, least.values, least.one):
-            found = Solution(process, weights, most, least.values, least.one, True)
+        if least is not None and least.is_exact and solves(mdp, weights, maximize, least.values, least.one):
+            result = Solution(mdp, weights, maximize, least.values, least.one, True)
         else:
-            found = _by_iteration(process, weights, most, at_trap, tell)
-        error = None if found is None else _error_of(found, starts)
-        if found is not None and error is not None:
-            low = of(found)
+            result = _by_iteration(mdp, weights, maximize, at_trap, on_sweep)
+        error = None if result is None else _error_of(result, starts)
+        if result is not None and error is not None:
+            low = initial_value(result)
             if error * DIGITS <= (min(low, 1 - low - error) if at_trap else low):
-                return Value(low, low + error), found
-        values = np.array(exact_values(process, weights, most, {TRAP: at_trap}, self._tell), object)
-        found = Solution(process, weights, most, values, 1, True)
-        return Value.exactly(of(found)), found
+                return Value(low, low + error), result
+        values = np.array(exact_values(mdp, weights, maximize, {TRAP: at_trap}, self._tell), object)
+        result = Solution(mdp, weights, maximize, values, 1, True)
+        return Value.exactly(initial_value(result)), result
 
 
 def _by_iteration(
-    process: Contraction, weights: UInt32Array, most: bool, at_trap: int, tell: Callable[[Int64Array, int], None]
+    mdp: Contraction, weights: UInt32Array, maximize: bool, trap_value: int, on_sweep: Callable[[Int64Array, int], None]
 ) -> Solution | None:
-    if process.states <= SMALL or not process.is_coarse:
+    if mdp.states <= SMALL or not mdp.is_coarse:
         return None
-    climbed = climb(process, weights, most, at_trap, lambda near, one: _proved(process, weights, most, near, one), tell)
-    if climbed is None:
+    result = climb(
+        mdp,
+        weights,
+        maximize,
+        trap_value,
+        lambda estimate, scale: _proved(mdp, weights, maximize, estimate, scale),
+        on_sweep,
+    )
+    if result is None:
         return None
-    values, one, known = climbed
-    values, one = known or (values, one)
-    return Solution(process, weights, most, values, one, known is not None)
+    values, scale, exact = result
+    values, scale = exact or (values, scale)
+    return Solution(mdp, weights, maximize, values, scale, exact is not None)
 
 
 def _error_of(solution: Solution, initial: Int64Array) -> Fraction | None:
-    """By how much the values of some initial states may be too small; None if iteration does not tell."""
+    """Bound the rounding error at the initial states, or return None if iteration finds no bound."""
     if solution.is_exact:
         return Fraction(0)
-    # who wants least goes round nowhere, even where others may do so for ever
-    steps = solution.process if solution.most else solution.process.only(solution.choices())
-    length = _by_iteration(steps, np.ones(steps.targets.size, np.uint32), True, 0, lambda values, one: None)
+    # The minimizing scheduler terminates even if others can loop forever, so fix its choices.
+    mdp = solution.process if solution.most else solution.process.only(solution.choices())
+    length = _by_iteration(mdp, np.ones(mdp.targets.size, np.uint32), True, 0, lambda values, scale: None)
     if length is None:
         return None
     return Fraction(int(length.values[initial].max()), (length.one - (not length.is_exact)) * solution.one)
 
 
 def _proved(
-    process: Contraction, weights: UInt32Array, most: bool, near: NDArray[np.float64], one: int
+    mdp: Contraction, weights: UInt32Array, maximize: bool, estimate: NDArray[np.float64], scale: int
 ) -> tuple[Whole, int] | None:
-    """Fractions near some numbers that solve the equations: whole numbers, and what all are to be divided by."""
-    common = common_denominator(near, USUAL_LENGTH / one)
-    largest = float(near.max()) + int(weights.max(initial=0))
-    if common is None or largest * common * int(process.totals.max(initial=1)) > LARGEST:
+    """Round ``estimate`` to fractions, and return their numerators and denominator if they solve the equations."""
+    common = common_denominator(estimate, USUAL_LENGTH / scale)
+    largest = float(estimate.max()) + int(weights.max(initial=0))
+    if common is None or largest * common * int(mdp.totals.max(initial=1)) > LARGEST:
         return None
-    values = np.rint(near * common).astype(np.int64)
-    return (values, common) if solves(process, weights, most, values, common) else None
+    values = np.rint(estimate * common).astype(np.int64)
+    return (values, common) if solves(mdp, weights, maximize, values, common) else None
 
 
 # The Bellman equations: the value of a state is that of its best choice.
 
 
-def gaps_of(process: Contraction, weights: UInt32Array, values: Whole, one: int) -> Whole:
-    """For each choice how much more its branches promise than the value of its state, all together.
-
-    values: in units of which so many are ``one``.
-    """
-    if not process.targets.size:
+def gaps_of(mdp: Contraction, weights: UInt32Array, values: Whole, scale: int) -> Whole:
+    """Return each choice's value minus its state's value, multiplied by the choice's total odds and ``scale``."""
+    if not mdp.targets.size:
         return np.empty(0, np.int64)
-    each = values[process.targets] + weights.astype(values.dtype) * one
-    promised = np.add.reduceat(each if process.odds is None else each * process.odds, process.branches[:-1])
-    return np.asarray(promised - values[process.sources] * process.totals)
+    branch_values = values[mdp.targets] + weights.astype(values.dtype) * scale
+    choice_values = np.add.reduceat(branch_values if mdp.odds is None else branch_values * mdp.odds, mdp.branches[:-1])
+    return np.asarray(choice_values - values[mdp.sources] * mdp.totals)
 
 
-def solves(process: Contraction, weights: UInt32Array, most: bool, values: Whole, one: int) -> bool:
-    """Whether no choice promises more than the value of its state (or less), and some choice just as much.
-
-    Where nobody can stay, one solution alone does so.
-    """
-    return not best_gaps(process, weights, most, values, one).any()
+def solves(mdp: Contraction, weights: UInt32Array, maximize: bool, values: Whole, scale: int) -> bool:
+    """Return whether ``values`` solves the Bellman equations. Without end components, the solution is unique."""
+    return not best_gaps(mdp, weights, maximize, values, scale).any()
 
 
-def best_gaps(process: Contraction, weights: UInt32Array, most: bool, values: Whole, one: int) -> Whole:
-    """For each state with choices the gap of the one that promises most, or least."""
-    gaps = gaps_of(process, weights, values, one)
-    first = process.choices[:-1][np.diff(process.choices) > 0]
-    return (np.maximum if most else np.minimum).reduceat(gaps, first) if gaps.size else gaps
+def best_gaps(mdp: Contraction, weights: UInt32Array, maximize: bool, values: Whole, scale: int) -> Whole:
+    """Return the largest or smallest residual of each state that has choices."""
+    gaps = gaps_of(mdp, weights, values, scale)
+    first = mdp.choices[:-1][np.diff(mdp.choices) > 0]
+    return (np.maximum if maximize else np.minimum).reduceat(gaps, first) if gaps.size else gaps
 
 
-# Rational reconstruction: the fractions that approximate values stand for.
+# Rational reconstruction.
 
 
-def common_denominator(numbers: NDArray[Any], doubt: float, scale: int = 1) -> int | None:
-    """What to multiply numbers by so that all are whole, give or take their doubt; None if that is unclear.
+def common_denominator(numbers: NDArray[Any], uncertainty: float, scale: int = 1) -> int | None:
+    """Return a factor that makes all numbers integral within their uncertainty, or None if none is convincing.
 
-    numbers: of floating point, or whole ones of any size. These and their doubt are to be divided by ``scale``.
+    ``numbers`` are floats or integers of any size. They and ``uncertainty`` are in units of ``1 / scale``.
     """
     common = 1
-    while doubt * common <= CLEAR * scale:
+    while uncertainty * common <= CLEAR * scale:
         scaled = numbers * common
-        off = np.minimum(scaled % scale, -scaled % scale)
-        worst = int(np.argmax(off))
-        if off[worst] <= doubt * common:
+        distance = np.minimum(scaled % scale, -scaled % scale)
+        worst = int(np.argmax(distance))
+        if distance[worst] <= uncertainty * common:
             return common
-        middle, around = Fraction(scaled[worst]), Fraction(doubt * common)
-        common *= simplest((middle - around) / scale, (middle + around) / scale).denominator
+        middle, radius = Fraction(scaled[worst]), Fraction(uncertainty * common)
+        common *= simplest((middle - radius) / scale, (middle + radius) / scale).denominator
     return None
 
 
 def simplest(low: Fraction, high: Fraction) -> Fraction:
-    """The fraction with the smallest denominator of those from ``low`` to ``high``."""
-    whole = math.ceil(low)
-    if whole <= high:
-        return Fraction(whole)
-    return whole - 1 + 1 / simplest(1 / (high - whole + 1), 1 / (low - whole + 1))
+    """Return the fraction with the smallest denominator in ``[low, high]``, by continued fractions."""
+    ceiling = math.ceil(low)
+    if ceiling <= high:
+        return Fraction(ceiling)
+    return ceiling - 1 + 1 / simplest(1 / (high - ceiling + 1), 1 / (low - ceiling + 1))

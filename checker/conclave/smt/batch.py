@@ -1,7 +1,7 @@
-"""Many states at once: expressions evaluated over columns of numbers, and the successors of all states in a few calls.
+"""Evaluates expressions and steps on many states at once, with NumPy.
 
-A batch is a matrix with a row for each state. A scalar cell takes one column, a queue a column for its length and one
-for each slot, the head first, unused ones 0. Only cells that are not constant have columns.
+A batch is a matrix with one row per state. A scalar cell takes one column. A queue takes one for its length and one per
+slot, head first, with 0 in unused slots. Constant cells have no columns.
 """
 
 from __future__ import annotations
@@ -19,53 +19,51 @@ from conclave.compiler.system import CellState, Instance, TransitionSystem
 from conclave.language.types import FifoLeaf
 
 Rows = NDArray[np.int64]
-"""(states, columns)."""
+"""A batch, of shape (states, columns)."""
 Column = NDArray[Any]
-"""A value for each state, or one for all."""
+"""One value per state, or a single value that is broadcast."""
 
 
 @dataclass(frozen=True)
 class Queues:
-    """A queue for each state: ``length`` (states,) and ``items`` (states, capacity)."""
+    """One queue per state. ``length`` has shape (states,), and ``items`` (states, capacity)."""
 
     length: Column
     items: NDArray[np.int64]
 
 
 class Batches:
-    """The layout of batches of a system, and what can be computed on them."""
+    """The column layout of a system, and the vectorized evaluation of its expressions."""
 
     def __init__(self, system: TransitionSystem) -> None:
         self.system = system
         self.columns: dict[int, slice] = {}
-        """By number of a cell, its columns."""
-        at = 0
+        """The columns of each cell, by cell number."""
+        offset = 0
         for number in system.variable_cells:
             leaf = system.cells[number].leaf
             width = 1 + leaf.capacity if isinstance(leaf, FifoLeaf) else 1
-            self.columns[number] = slice(at, at + width)
-            at += width
-        self.width = at
-
-    # Rows and cell values.
+            self.columns[number] = slice(offset, offset + width)
+            offset += width
+        self.width = offset
 
     def rows(self, states: Iterable[CellState]) -> Rows:
-        """The batch of states given by their cell values."""
-        made = []
+        """Convert states, given as cell values, to a batch."""
+        rows = []
         for cells in states:
             row: list[int] = []
             for number, columns in self.columns.items():
                 value = cells[number]
                 if isinstance(self.system.cells[number].leaf, FifoLeaf):
-                    room = columns.stop - columns.start - 1
-                    row += [len(value), *value, *[0] * (room - len(value))]
+                    capacity = columns.stop - columns.start - 1
+                    row += [len(value), *value, *[0] * (capacity - len(value))]
                 else:
                     row.append(int(value))
-            made.append(row)
-        return np.array(made, np.int64).reshape(len(made), self.width)
+            rows.append(row)
+        return np.array(rows, np.int64).reshape(len(rows), self.width)
 
     def cells(self, row: NDArray[np.int64]) -> CellState:
-        """The cell values of one row, constants included."""
+        """Convert one row to cell values, constants included."""
         cells: list[Any] = [self.system.constants.get(cell.number) for cell in self.system.cells]
         for number, columns in self.columns.items():
             values = [int(value) for value in row[columns]]
@@ -73,24 +71,19 @@ class Batches:
             cells[number] = tuple(values[1 : 1 + values[0]]) if is_queue else values[0]
         return tuple(cells)
 
-    # Expressions.
-
     def evaluate(self, roots: Sequence[Expr], rows: Rows) -> list[Column]:
-        """The values of truth values (as bool) and numbers in each state, or one value where it is the same in all.
-
-        Raises ``ValueError`` for an expression that is a queue.
-        """
-        found = self._evaluate(roots, rows)
-        if any(isinstance(value, Queues) for value in found):
+        """Evaluate Boolean and integer expressions in each state. Raise ``ValueError`` for a queue."""
+        values = self._evaluate(roots, rows)
+        if any(isinstance(value, Queues) for value in values):
             raise ValueError("a queue is no column")
-        return found
+        return values
 
     def _evaluate(self, roots: Sequence[Expr], rows: Rows) -> list[Any]:
-        known: dict[Expr, Any] = {}
+        values: dict[Expr, Any] = {}
         for expr in descend(roots):
             keep_going()
-            known[expr] = self._value(expr, [known[arg] for arg in expr.args], rows)
-        return [known[root] for root in roots]
+            values[expr] = self._value(expr, [values[arg] for arg in expr.args], rows)
+        return [values[root] for root in roots]
 
     def _value(self, expr: Expr, args: list[Any], rows: Rows) -> Any:
         if expr.op is Op.CELL:
@@ -103,25 +96,23 @@ class Batches:
             return _queue(expr, args, len(rows))
         return _scalar(expr, args)
 
-    # Steps.
-
     def after(self, instance: Instance, rows: Rows) -> Rows:
-        """The states after a step of the instance out of each state, which must be enabled there."""
+        """Apply ``instance``, which must be enabled, to each state."""
         numbers = list(instance.updates)
-        later = rows.copy()
+        result = rows.copy()
         for number, value in zip(numbers, self._evaluate([instance.updates[n] for n in numbers], rows), strict=True):
             columns = self.columns[number]
             if isinstance(value, Queues):
-                later[:, columns.start] = value.length
-                later[:, columns.start + 1 : columns.stop] = value.items
+                result[:, columns.start] = value.length
+                result[:, columns.start + 1 : columns.stop] = value.items
             else:
-                later[:, columns.start] = value
-        return later
+                result[:, columns.start] = value
+        return result
 
     def enabled(self, instance: Instance, rows: Rows) -> NDArray[np.bool_]:
-        """In which states the instance has a step that leads to a state."""
-        guard, fault = self.evaluate([instance.guard, instance.fault], rows)
-        return np.broadcast_to(guard & ~np.asarray(fault), len(rows))
+        """Return the mask of the states in which ``instance`` is enabled and has no model error."""
+        guard, error = self.evaluate([instance.guard, instance.fault], rows)
+        return np.broadcast_to(guard & ~np.asarray(error), len(rows))
 
 
 def _scalar(expr: Expr, args: list[Any]) -> Any:
@@ -180,25 +171,25 @@ def _arithmetic(expr: Expr, args: list[Any]) -> Any:
         return args[0] >> shift & ((1 << width) - 1)
     if op is Op.CONCAT:
         value: Any = np.int64(0)
-        at = 0
+        offset = 0
         for arg, width in zip(args, expr.data, strict=True):
-            value = value | (arg & ((1 << width) - 1)) << at
-            at += width
+            value = value | (arg & ((1 << width) - 1)) << offset
+            offset += width
         return value
     raise AssertionError(op)
 
 
 def _pick(index: Column, items: list[Any]) -> Column:
-    found: Column = items[0]
+    picked: Column = items[0]
     for k, item in enumerate(items[1:], start=1):
-        found = np.where(index == k, item, found)
-    return found
+        picked = np.where(index == k, item, picked)
+    return picked
 
 
 def _item(queue: Queues, index: Any) -> Column:
     capacity = queue.items.shape[1]
-    place = np.broadcast_to(np.clip(index, 0, capacity - 1), len(queue.items))
-    return np.take_along_axis(queue.items, place[:, None], axis=1)[:, 0]
+    slot = np.broadcast_to(np.clip(index, 0, capacity - 1), len(queue.items))
+    return np.take_along_axis(queue.items, slot[:, None], axis=1)[:, 0]
 
 
 def _queue(expr: Expr, args: list[Any], count: int) -> Queues:
@@ -222,8 +213,8 @@ def _queue(expr: Expr, args: list[Any], count: int) -> Queues:
         return Queues(np.minimum(queue.length + 1, items.shape[1]), items)
     if op is Op.PUSH:
         items[:] = queue.items
-        has_room = queue.length < items.shape[1]
-        every = np.arange(count)[has_room]
-        items[every, queue.length[has_room]] = np.broadcast_to(args[1], count)[has_room]
+        is_open = queue.length < items.shape[1]
+        open_rows = np.arange(count)[is_open]
+        items[open_rows, queue.length[is_open]] = np.broadcast_to(args[1], count)[is_open]
         return Queues(np.minimum(queue.length + 1, items.shape[1]), items)
     raise AssertionError(op)

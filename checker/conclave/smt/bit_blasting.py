@@ -1,4 +1,4 @@
-"""Terms of Z3 over Booleans and bit-vectors as circuits; a bit-vector is a list of literals, the lowest bit first."""
+"""Bit-blasts Z3 terms over Booleans and bit-vectors into an and-inverter graph."""
 
 from __future__ import annotations
 
@@ -12,40 +12,40 @@ from conclave.smt.circuit import FALSE, TRUE, Circuit, Literal
 from conclave.smt.numbers import Term
 
 Bits = list[Literal]
+"""A bit-vector as literals, least significant bit first."""
 
 
 class BitBlaster:
-    """Translates terms; each once. names: what the constants in them stand for, by their names."""
+    """Translates terms, with memoization. ``names`` maps the name of each Z3 constant to its bits."""
 
     def __init__(self, circuit: Circuit, names: Mapping[str, Bits]) -> None:
         self._circuit = circuit
         self._names = names
-        self._known: dict[int, tuple[Term, Bits]] = {}  # a term is kept, since Z3 gives its number to others otherwise
+        self._known: dict[int, tuple[Term, Bits]] = {}  # holds the term, or Z3 would reuse its id
 
     def truth(self, term: Term) -> Literal:
-        """The literal of a truth value."""
         return self.bits(term)[0]
 
     def bits(self, term: Term) -> Bits:
-        """The bits of a term; a truth value has one."""
-        known, waiting = self._known, [term]
-        while waiting:
-            part = waiting[-1]
-            number = part.get_id()
-            if number in known:
-                waiting.pop()
+        """Return the bits of ``term``. A Boolean has one bit."""
+        cache, stack = self._known, [term]
+        while stack:
+            top = stack[-1]
+            term_id = top.get_id()
+            if term_id in cache:
+                stack.pop()
                 continue
-            parts = part.children()
-            missing = [one for one in parts if one.get_id() not in known]
+            children = top.children()
+            missing = [child for child in children if child.get_id() not in cache]
             if missing:
-                waiting += missing
+                stack += missing
                 continue
             keep_going()
-            known[number] = part, self._bits(part, [known[one.get_id()][1] for one in parts])
-            waiting.pop()
-        return known[term.get_id()][1]
+            cache[term_id] = top, self._bits(top, [cache[child.get_id()][1] for child in children])
+            stack.pop()
+        return cache[term.get_id()][1]
 
-    def _bits(self, term: Term, parts: list[Bits]) -> Bits:
+    def _bits(self, term: Term, args: list[Bits]) -> Bits:
         kind, circuit = term.decl().kind(), self._circuit
         if kind == z3.Z3_OP_UNINTERPRETED:
             return list(self._names[term.decl().name()])
@@ -53,24 +53,24 @@ class BitBlaster:
             value = term.as_long()
             return [value >> k & 1 for k in range(term.size())]
         if kind in _TRUTHS:
-            return [_TRUTHS[kind](circuit, [part[0] for part in parts])]
+            return [_TRUTHS[kind](circuit, [arg[0] for arg in args])]
         if kind in _MASKS:
-            return [reduce(lambda a, b: _MASKS[kind](circuit, a, b), bits) for bits in zip(*parts, strict=True)]
+            return [reduce(lambda a, b: _MASKS[kind](circuit, a, b), bits) for bits in zip(*args, strict=True)]
         if kind in _NUMBERS:
-            return _NUMBERS[kind](circuit, parts)
+            return _NUMBERS[kind](circuit, args)
         if kind in (z3.Z3_OP_EQ, z3.Z3_OP_DISTINCT):
-            return [self._equal(*parts) ^ (kind == z3.Z3_OP_DISTINCT)]
+            return [self._equal(*args) ^ (kind == z3.Z3_OP_DISTINCT)]
         if kind == z3.Z3_OP_ITE:
-            return [circuit.choose(parts[0][0], a, b) for a, b in zip(parts[1], parts[2], strict=True)]
+            return [circuit.choose(args[0][0], a, b) for a, b in zip(args[1], args[2], strict=True)]
         if kind == z3.Z3_OP_CONCAT:
-            return [bit for part in reversed(parts) for bit in part]
+            return [bit for arg in reversed(args) for bit in arg]
         if kind == z3.Z3_OP_EXTRACT:
             high, low = term.params()
-            return parts[0][low : high + 1]
+            return args[0][low : high + 1]
         if kind == z3.Z3_OP_ZERO_EXT:
-            return parts[0] + [FALSE] * term.params()[0]
+            return args[0] + [FALSE] * term.params()[0]
         if kind == z3.Z3_OP_BNOT:
-            return [bit ^ 1 for bit in parts[0]]
+            return [bit ^ 1 for bit in args[0]]
         raise AssertionError(f"no circuit is known for {term.decl()}")
 
     def _equal(self, a: Bits, b: Bits) -> Literal:
@@ -78,13 +78,13 @@ class BitBlaster:
 
 
 _TRUTHS: dict[int, Callable[[Circuit, Bits], Literal]] = {
-    z3.Z3_OP_TRUE: lambda circuit, parts: TRUE,
-    z3.Z3_OP_FALSE: lambda circuit, parts: FALSE,
-    z3.Z3_OP_NOT: lambda circuit, parts: parts[0] ^ 1,
+    z3.Z3_OP_TRUE: lambda circuit, args: TRUE,
+    z3.Z3_OP_FALSE: lambda circuit, args: FALSE,
+    z3.Z3_OP_NOT: lambda circuit, args: args[0] ^ 1,
     z3.Z3_OP_AND: Circuit.all_of,
     z3.Z3_OP_OR: Circuit.any_of,
-    z3.Z3_OP_IMPLIES: lambda circuit, parts: circuit.either(parts[0] ^ 1, parts[1]),
-    z3.Z3_OP_XOR: lambda circuit, parts: circuit.differ(*parts),
+    z3.Z3_OP_IMPLIES: lambda circuit, args: circuit.either(args[0] ^ 1, args[1]),
+    z3.Z3_OP_XOR: lambda circuit, args: circuit.differ(*args),
 }
 _MASKS: dict[int, Callable[[Circuit, Literal, Literal], Literal]] = {
     z3.Z3_OP_BAND: Circuit.both,
@@ -94,12 +94,12 @@ _MASKS: dict[int, Callable[[Circuit, Literal, Literal], Literal]] = {
 
 
 def _sum(circuit: Circuit, a: Sequence[Literal], b: Sequence[Literal], carry: Literal = FALSE) -> Bits:
-    found = []
+    bits = []
     for x, y in zip(a, b, strict=True):
-        odd = circuit.differ(x, y)
-        found.append(circuit.differ(odd, carry))
-        carry = circuit.either(circuit.both(x, y), circuit.both(odd, carry))
-    return found
+        half_sum = circuit.differ(x, y)
+        bits.append(circuit.differ(half_sum, carry))
+        carry = circuit.either(circuit.both(x, y), circuit.both(half_sum, carry))
+    return bits
 
 
 def _difference(circuit: Circuit, a: Bits, b: Bits) -> Bits:
@@ -114,38 +114,38 @@ def _product(circuit: Circuit, a: Bits, b: Bits) -> Bits:
 
 
 def _at_most(circuit: Circuit, a: Bits, b: Bits) -> Literal:
-    found = TRUE
+    result = TRUE
     for x, y in zip(a, b, strict=True):
-        found = circuit.choose(circuit.differ(x, y), y, found)
-    return found
+        result = circuit.choose(circuit.differ(x, y), y, result)
+    return result
 
 
-def _shifted(circuit: Circuit, a: Bits, by: Bits, up: bool) -> Bits:
-    for k, bit in enumerate(by):
-        far = min(1 << k, len(a))
-        moved = [FALSE] * far + a[: len(a) - far] if up else a[far:] + [FALSE] * far
-        a = [circuit.choose(bit, x, y) for x, y in zip(moved, a, strict=True)]
+def _shifted(circuit: Circuit, a: Bits, amount: Bits, up: bool) -> Bits:
+    for k, bit in enumerate(amount):
+        distance = min(1 << k, len(a))
+        shifted = [FALSE] * distance + a[: len(a) - distance] if up else a[distance:] + [FALSE] * distance
+        a = [circuit.choose(bit, x, y) for x, y in zip(shifted, a, strict=True)]
     return a
 
 
 _NUMBERS: dict[int, Callable[[Circuit, list[Bits]], Bits]] = {
-    z3.Z3_OP_BADD: lambda circuit, parts: reduce(partial(_sum, circuit), parts),
-    z3.Z3_OP_BSUB: lambda circuit, parts: reduce(partial(_difference, circuit), parts),
-    z3.Z3_OP_BNEG: lambda circuit, parts: _difference(circuit, [FALSE] * len(parts[0]), parts[0]),
-    z3.Z3_OP_BMUL: lambda circuit, parts: reduce(partial(_product, circuit), parts),
-    z3.Z3_OP_ULEQ: lambda circuit, parts: [_at_most(circuit, *parts)],
-    z3.Z3_OP_UGEQ: lambda circuit, parts: [_at_most(circuit, *reversed(parts))],
-    z3.Z3_OP_ULT: lambda circuit, parts: [_at_most(circuit, *reversed(parts)) ^ 1],
-    z3.Z3_OP_UGT: lambda circuit, parts: [_at_most(circuit, *parts) ^ 1],
-    z3.Z3_OP_SLEQ: lambda circuit, parts: [_at_most(circuit, *_unsigned(parts))],
-    z3.Z3_OP_SGEQ: lambda circuit, parts: [_at_most(circuit, *reversed(_unsigned(parts)))],
-    z3.Z3_OP_SLT: lambda circuit, parts: [_at_most(circuit, *reversed(_unsigned(parts))) ^ 1],
-    z3.Z3_OP_SGT: lambda circuit, parts: [_at_most(circuit, *_unsigned(parts)) ^ 1],
-    z3.Z3_OP_BSHL: lambda circuit, parts: _shifted(circuit, parts[0], parts[1], up=True),
-    z3.Z3_OP_BLSHR: lambda circuit, parts: _shifted(circuit, parts[0], parts[1], up=False),
+    z3.Z3_OP_BADD: lambda circuit, args: reduce(partial(_sum, circuit), args),
+    z3.Z3_OP_BSUB: lambda circuit, args: reduce(partial(_difference, circuit), args),
+    z3.Z3_OP_BNEG: lambda circuit, args: _difference(circuit, [FALSE] * len(args[0]), args[0]),
+    z3.Z3_OP_BMUL: lambda circuit, args: reduce(partial(_product, circuit), args),
+    z3.Z3_OP_ULEQ: lambda circuit, args: [_at_most(circuit, *args)],
+    z3.Z3_OP_UGEQ: lambda circuit, args: [_at_most(circuit, *reversed(args))],
+    z3.Z3_OP_ULT: lambda circuit, args: [_at_most(circuit, *reversed(args)) ^ 1],
+    z3.Z3_OP_UGT: lambda circuit, args: [_at_most(circuit, *args) ^ 1],
+    z3.Z3_OP_SLEQ: lambda circuit, args: [_at_most(circuit, *_unsigned(args))],
+    z3.Z3_OP_SGEQ: lambda circuit, args: [_at_most(circuit, *reversed(_unsigned(args)))],
+    z3.Z3_OP_SLT: lambda circuit, args: [_at_most(circuit, *reversed(_unsigned(args))) ^ 1],
+    z3.Z3_OP_SGT: lambda circuit, args: [_at_most(circuit, *_unsigned(args)) ^ 1],
+    z3.Z3_OP_BSHL: lambda circuit, args: _shifted(circuit, args[0], args[1], up=True),
+    z3.Z3_OP_BLSHR: lambda circuit, args: _shifted(circuit, args[0], args[1], up=False),
 }
 
 
-def _unsigned(parts: list[Bits]) -> list[Bits]:
-    """Numbers with a sign, moved so that they compare as others do."""
-    return [[*part[:-1], part[-1] ^ 1] for part in parts]
+def _unsigned(args: list[Bits]) -> list[Bits]:
+    """Flip the sign bits, so that unsigned comparison gives the signed order."""
+    return [[*arg[:-1], arg[-1] ^ 1] for arg in args]

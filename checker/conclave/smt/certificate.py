@@ -1,8 +1,8 @@
-"""Certificates: an inductive invariant and its obligations as an SMT-LIB 2 script that any solver can check.
+"""Writes certificates: an inductive invariant and its proof obligations, as an SMT-LIB 2 script.
 
-The script defines the initial states, the goal, each rule instance and the invariant over the variables of the model,
-then asks of each obligation whether it can fail: the answer must be ``unsat`` throughout. That the definitions are
-those of the model is for ``verify_certificate`` to say.
+The script defines the initial states, the property, each rule instance and the invariant, then checks the negation of
+each obligation. Any solver must answer ``unsat`` throughout. ``certificate_check.py`` additionally verifies that the
+definitions match the model.
 """
 
 from __future__ import annotations
@@ -27,7 +27,7 @@ TITLE = "; Conclave certificate, form 1: an inductive invariant"
 
 @dataclass(frozen=True)
 class Origin:
-    """What a certificate is about: a model by the name or path that finds it, ``name=value`` words, a property."""
+    """The subject of a certificate: a model's name or path, its ``name=value`` parameters, and a property."""
 
     model: str
     parameters: tuple[str, ...]
@@ -35,12 +35,12 @@ class Origin:
 
 
 def certificate(goal: Goal, lemmas: Sequence[Term], origin: Origin) -> str:
-    """The text of a certificate."""
+    """Return the text of a certificate."""
     return script_of(goal, lemmas).text(header(TITLE, origin))
 
 
 def script_of(goal: Goal, lemmas: Sequence[Term]) -> ProofScript:
-    """The script that shows that the goal and the lemmas together are an inductive invariant."""
+    """Build the script that shows that the goal and the lemmas together are an inductive invariant."""
     encoding = goal.encoding
     now, after = encoding.now, encoding.vector("'")
     steps = [name_of(goal, instance) for instance in encoding.instances]
@@ -51,8 +51,8 @@ def _preamble(goal: Goal, lemmas: Sequence[Term], now: StateVector, after: State
     encoding = goal.encoding
     yield "; Numbers are held as their distance from the least value of their type."
     yield "(set-logic QF_BV)"
-    for vector, what in ((now, "a state"), (after, "the state after a step")):
-        yield f"\n; {what}"
+    for vector, caption in ((now, "a state"), (after, "the state after a step")):
+        yield f"\n; {caption}"
         for term in vector.terms:
             yield f"(declare-const {symbol(str(term))} {sort_of(term)})"
     yield "\n; what the model says"
@@ -68,7 +68,7 @@ def _preamble(goal: Goal, lemmas: Sequence[Term], now: StateVector, after: State
 
 
 def questions_about(steps: Sequence[str], now: Sequence[str], after: Sequence[str]) -> list[Obligation]:
-    """All obligations, given the names of the steps and the symbols of two states."""
+    """Return initiation, consecution and safety, given the step names and the symbols of two states."""
     before, broken = applied("invariant", now), f"(not {applied('invariant', after)})"
     return [
         Obligation("initiation", (applied("initial", now), f"(not {before})")),
@@ -78,13 +78,13 @@ def questions_about(steps: Sequence[str], now: Sequence[str], after: Sequence[st
 
 
 def header(title: str, origin: Origin) -> list[str]:
-    """The first lines of a certificate."""
-    about = {"model": origin.model, "parameters": shlex.join(origin.parameters), "property": origin.property}
-    return [title, *(f"; {name}: {value}" for name, value in about.items())]
+    """Return the comment lines with which a certificate starts."""
+    fields = {"model": origin.model, "parameters": shlex.join(origin.parameters), "property": origin.property}
+    return [title, *(f"; {name}: {value}" for name, value in fields.items())]
 
 
 def definition(name: str, vectors: Sequence[StateVector], parts: Sequence[Term | str]) -> Iterator[str]:
-    """The lines that define a condition over the constants of state vectors as the conjunction of its parts."""
+    """Yield a ``define-fun`` of the conjunction of ``parts`` over the constants of ``vectors``."""
     arguments = [f"({symbol(str(term))} {sort_of(term)})" for vector in vectors for term in vector.terms]
     yield f"(define-fun {symbol(name)} ({' '.join(arguments)}) Bool"
     yield "  (and true"
@@ -95,28 +95,27 @@ def definition(name: str, vectors: Sequence[StateVector], parts: Sequence[Term |
 
 
 def applied(name: str, arguments: Sequence[str]) -> str:
-    """A condition applied to symbols."""
+    """Format the application of a defined function to symbols."""
     return f"({symbol(name)} {' '.join(arguments)})" if arguments else symbol(name)
 
 
 def symbols(vector: StateVector) -> list[str]:
-    """What the constants of a state are called in a script."""
     return [symbol(str(term)) for term in vector.terms]
 
 
 def origin_in(text: str, title: str = TITLE) -> Origin:
-    """What a certificate says that it is about. Raises ``UsageError`` where it is no certificate."""
+    """Parse the header of a certificate. Raise ``UsageError`` if it is malformed."""
     lines = text.splitlines()
     if not lines or lines[0] != title:
         raise UsageError("this is no certificate of Conclave: its first line is not that of one")
-    found = {}
+    fields = {}
     for line in lines[1:4]:
         title, colon, value = line.removeprefix("; ").partition(":")
         if colon:
-            found[title] = value.strip()
-    if found.keys() != {"model", "parameters", "property"}:
+            fields[title] = value.strip()
+    if fields.keys() != {"model", "parameters", "property"}:
         raise UsageError("this certificate does not say what it is about: model, parameters and property are missing")
     try:
-        return Origin(found["model"], tuple(shlex.split(found["parameters"])), found["property"])
-    except ValueError as problem:
-        raise UsageError(f"the parameters in this certificate cannot be read: {problem}") from None
+        return Origin(fields["model"], tuple(shlex.split(fields["parameters"])), fields["property"])
+    except ValueError as error:
+        raise UsageError(f"the parameters in this certificate cannot be read: {error}") from None

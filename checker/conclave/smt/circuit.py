@@ -1,7 +1,7 @@
-"""Boolean circuits of AND gates and inverters, in which equal gates are one (as in ABC and AIGER).
+"""And-inverter graphs (AIGs) with structural hashing, as in ABC and AIGER.
 
-A *literal* is the number of a gate times two, plus one where it is negated; gate 0 is false. What is known of the
-inputs of a gate is used at once, so that a circuit over many constants stays small.
+A literal is twice the number of a gate, plus one if negated. Gate 0 is false. Constants are propagated as gates are
+built, which keeps circuits small.
 """
 
 from __future__ import annotations
@@ -16,7 +16,7 @@ TRUE: Literal = 1
 
 
 class Circuit:
-    """Gates, each made once; ``gates`` holds the two inputs of an AND gate, by its number."""
+    """An and-inverter graph. ``gates`` maps the number of each AND gate to its two inputs."""
 
     def __init__(self) -> None:
         self.gates: dict[int, tuple[Literal, Literal]] = {}
@@ -24,16 +24,15 @@ class Circuit:
         self._last = 0
 
     def __len__(self) -> int:
-        """How many numbers of gates are taken, that of false included."""
+        """The number of gates, including the inputs and the constant false."""
         return self._last + 1
 
     def input(self) -> Literal:
-        """A new input."""
+        """Create a primary input."""
         self._last += 1
         return 2 * self._last
 
     def both(self, a: Literal, b: Literal) -> Literal:
-        """And."""
         if a > b:
             a, b = b, a
         if a <= TRUE:
@@ -42,39 +41,35 @@ class Circuit:
             return a
         if a ^ b == 1:
             return FALSE
-        found = self._known.get((a, b))
-        if found is None:
+        gate = self._known.get((a, b))
+        if gate is None:
             self._last += 1
-            found = self._known[a, b] = 2 * self._last
+            gate = self._known[a, b] = 2 * self._last
             self.gates[self._last] = a, b
-        return found
+        return gate
 
     def either(self, a: Literal, b: Literal) -> Literal:
-        """Or."""
         return self.both(a ^ 1, b ^ 1) ^ 1
 
     def choose(self, condition: Literal, a: Literal, b: Literal) -> Literal:
-        """``a`` where the condition holds, otherwise ``b``."""
         return a if a == b else self.either(self.both(condition, a), self.both(condition ^ 1, b))
 
     def differ(self, a: Literal, b: Literal) -> Literal:
-        """Exclusive or."""
         return self.choose(a, b ^ 1, b)
 
     def all_of(self, literals: Iterable[Literal]) -> Literal:
-        """Whether all are true; in a balanced tree."""
-        left = list(literals) or [TRUE]
-        while len(left) > 1:
-            odd = left[len(left) & ~1 :]
-            left = [self.both(a, b) for a, b in zip(left[::2], left[1::2], strict=False)] + odd
-        return left[0]
+        """Return the conjunction, as a balanced tree."""
+        level = list(literals) or [TRUE]
+        while len(level) > 1:
+            odd = level[len(level) & ~1 :]
+            level = [self.both(a, b) for a, b in zip(level[::2], level[1::2], strict=False)] + odd
+        return level[0]
 
     def any_of(self, literals: Iterable[Literal]) -> Literal:
-        """Whether one is true."""
         return self.all_of(literal ^ 1 for literal in literals) ^ 1
 
     def evaluate(self, inputs: Mapping[int, int]) -> list[int]:
-        """By number the value of each gate, given those of all inputs."""
+        """Return the value of every gate, given the values of the inputs by gate number."""
         value = [0] * len(self)
         for number in range(1, len(self)):
             gate = self.gates.get(number)
@@ -88,9 +83,10 @@ class Circuit:
 
 @dataclass(frozen=True)
 class Part:
-    """A part of a circuit that can be built again over other inputs.
+    """The fan-in cone of some literals, which can be instantiated over other inputs.
 
-    inputs: the numbers of the inputs that it depends on. gates: its AND gates, inputs first. outputs: literals.
+    inputs: the numbers of the primary inputs in the cone.
+    gates: its AND gates, in topological order.
     """
 
     inputs: tuple[int, ...]
@@ -99,30 +95,30 @@ class Part:
 
 
 def part_of(circuit: Circuit, outputs: Sequence[Literal]) -> Part:
-    """All that some literals depend on."""
     seen, inputs = {0}, []
     gates: list[tuple[int, Literal, Literal]] = []
-    waiting = [literal >> 1 for literal in outputs]
-    while waiting:
-        number = waiting.pop()
+    stack = [literal >> 1 for literal in outputs]
+    while stack:
+        number = stack.pop()
+        # A negated number marks a gate whose inputs have been emitted.
         if number < 0:
             gates.append((-number, *circuit.gates[-number]))
         elif number not in seen:
             seen.add(number)
             if number in circuit.gates:
                 a, b = circuit.gates[number]
-                waiting += (-number, a >> 1, b >> 1)
+                stack += (-number, a >> 1, b >> 1)
             else:
                 inputs.append(number)
     return Part(tuple(sorted(inputs)), tuple(gates), tuple(outputs))
 
 
-def rebuild(part: Part, inputs: Sequence[Literal], circuit: Circuit) -> list[Literal]:
-    """The outputs of a part in another circuit. inputs: by number, what stands for each input of the part."""
+def rebuild(cone: Part, inputs: Sequence[Literal], circuit: Circuit) -> list[Literal]:
+    """Copy ``cone`` into ``circuit`` with ``inputs[k]`` in place of input k, and return its outputs."""
     value: dict[int, Literal] = {0: FALSE}
-    for number in part.inputs:
+    for number in cone.inputs:
         value[number] = inputs[number]
-    both = circuit.both
-    for number, a, b in part.gates:
-        value[number] = both(value[a >> 1] ^ (a & 1), value[b >> 1] ^ (b & 1))
-    return [value[literal >> 1] ^ (literal & 1) for literal in part.outputs]
+    and_ = circuit.both
+    for number, a, b in cone.gates:
+        value[number] = and_(value[a >> 1] ^ (a & 1), value[b >> 1] ^ (b & 1))
+    return [value[literal >> 1] ^ (literal & 1) for literal in cone.outputs]

@@ -1,4 +1,4 @@
-"""cvc5, for a process of its own: its Python interface has no way to stop a question."""
+"""Runs cvc5. It belongs in a child process, since its Python API cannot interrupt a query."""
 
 from __future__ import annotations
 
@@ -6,10 +6,10 @@ from collections.abc import Sequence
 
 
 class Cvc5:
-    """Answers scripts in SMT-LIB, each with a new solver."""
+    """Runs SMT-LIB scripts, each in a fresh solver."""
 
     def answer(self, script: str, options: Sequence[tuple[str, str]]) -> str:
-        """What cvc5 prints for a script with one question."""
+        """Return cvc5's output for a script with one ``check-sat``."""
         import cvc5
 
         solver = cvc5.Solver()
@@ -22,6 +22,6 @@ class Cvc5:
         try:
             while not (command := parser.nextCommand()).isNull():
                 output += str(command.invoke(solver, symbols))
-        except RuntimeError as problem:
-            return f"with an error: {problem}"
+        except RuntimeError as error:
+            return f"with an error: {error}"
         return output.strip()

@@ -1,4 +1,4 @@
-"""What a symbolic engine may take, and what it is to deliver; known without Z3."""
+"""Options and resource limits of the symbolic engines. This module does not import Z3."""
 
 from __future__ import annotations
 
@@ -6,18 +6,20 @@ from dataclasses import dataclass
 
 BOUNDED, INDUCTION, REACHABILITY = "bmc", "induction", "pdr"
 METHODS = (BOUNDED, INDUCTION, REACHABILITY)
-"""The ways to answer by Z3; the first also looks for violations of temporal properties."""
+"""The engine names. Only ``bmc`` also searches for violations of temporal properties."""
 
 
 @dataclass(frozen=True)
 class Effort:
-    """How far a symbolic engine may go for one property.
+    """The limits and options for checking one property.
 
-    depth: the most rounds, and so the steps that every run is searched for. seconds, memory (megabytes that Z3 holds):
-    what it may take; None for no limit. known_depth: the depth of the state space, where an exhaustive search has found
-    it. use_lemmas: whether a proof may be an inductive invariant. rounds_only: whether
-    bounded search leaves out what it does where rounds do not decide. wants_invariant: whether a proof is to be an
-    inductive invariant if possible. is_quick: whether only short proofs are looked for.
+    depth: the maximum number of rounds; all runs of this many steps are covered.
+    seconds, memory: the time limit, and Z3's memory limit in megabytes; None for no limit.
+    known_depth: the depth of the state space, if an exhaustive search has found it.
+    use_lemmas: whether a proof may use a strengthened inductive invariant.
+    rounds_only: whether bounded model checking skips its fallback, state enumeration.
+    wants_invariant: whether to prefer a proof that yields an inductive invariant.
+    is_quick: whether to look only for short proofs.
     """
 
     depth: int = 20

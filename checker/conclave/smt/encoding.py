@@ -1,7 +1,7 @@
-"""A transition system in Z3: type-correct and initial states, and for each rule instance when and how it steps.
+"""Encodes a transition system in Z3: the type invariant, the initial states, and each rule instance.
 
-Everything is over the constants of one state vector. What holds after a step is a term over the state
-before; a query about the state after it either uses these terms or equates them with another vector.
+All terms range over one state vector, ``now``. Next-state values are functions of it: a query either substitutes them
+or equates them with a second vector.
 """
 
 from __future__ import annotations
@@ -27,11 +27,12 @@ from conclave.smt.variables import StateVector, flat, state_vector
 
 @dataclass(frozen=True)
 class EncodedInstance:
-    """A rule instance as terms over the state before the step.
+    """A rule instance as terms over the current state.
 
-    enabled: the step is possible and leads to a state; fault: it runs into a fault of the model.
-    after: by index of each Z3 constant that the step may change, what it is afterwards.
-    beside: the scopes of properties that are asked also where the step is possible.
+    enabled: the guard holds and there is no model error.
+    error: the step has a model error.
+    updates: the next value of each Z3 constant that the step may change, by index.
+    checked_scopes: the scopes whose properties are checked even while the step is enabled.
     """
 
     instance: Instance
@@ -55,110 +56,107 @@ class Encoding:
         self.instances: tuple[EncodedInstance, ...] = tuple(self._instance(i) for i in system.instances)
 
     def _start(self) -> list[Term]:
-        """The model's own condition on initial states. Where it goes wrong, the replay of a run from there says so."""
+        """Encode the model's condition on initial states. States in which it fails are kept, for replay to report."""
         start, truth = self.system.start, self.translator.truth
         return [] if start is None else [simplified(z3.Or(truth(start.value), truth(start.fault)))]
 
     def _instance(self, instance: Instance) -> EncodedInstance:
         truth = self.translator.truth
-        fault = simplified(truth(instance.fault))
-        enabled = simplified(z3.And(truth(instance.guard), z3.Not(fault)))
-        after: dict[int, Term] = {}
+        error = simplified(truth(instance.fault))
+        enabled = simplified(z3.And(truth(instance.guard), z3.Not(error)))
+        updates: dict[int, Term] = {}
         for number, expr in instance.updates.items():
             keep_going()
             cell = self.system.cells[number]
             terms = [simplified(term) for term in flat(cell, self.translator.value(expr))]
             for index, term in zip(self._places[number], terms, strict=True):
                 if not term.eq(self.now.terms[index]):
-                    after[index] = term
+                    updates[index] = term
         rule = self.system.rules[instance.rule]
-        beside = frozenset(scope for scope in Scope if is_asked_beside(rule, scope))
-        return EncodedInstance(instance, enabled, fault, after, beside)
+        scopes = frozenset(scope for scope in Scope if is_asked_beside(rule, scope))
+        return EncodedInstance(instance, enabled, error, updates, scopes)
 
     @cached_property
     def _places(self) -> dict[int, range]:
-        """By number of a cell, the indices of its Z3 constants."""
-        places, at = {}, 0
+        """The indices of the Z3 constants of each cell."""
+        indices, offset = {}, 0
         for number, terms in self.now.cell_terms.items():
-            places[number] = range(at, at + len(terms))
-            at += len(terms)
-        return places
+            indices[number] = range(offset, offset + len(terms))
+            offset += len(terms)
+        return indices
 
     def vector(self, suffix: str) -> StateVector:
-        """Another state, its constants named with a suffix."""
+        """Create a state vector whose constants carry ``suffix``."""
         return state_vector(self.system, suffix)
 
     def at(self, term: Term, state: StateVector) -> Term:
-        """A term over ``now`` said of another state."""
+        """Substitute ``state`` for ``now`` in ``term``."""
         return self.at_all([term], state)[0]
 
     def at_all(self, terms: Sequence[Term], state: StateVector) -> list[Term]:
-        """Terms over ``now`` said of another state."""
         if state is self.now or not self.now.terms:
             return list(terms)
-        known = self._moves.get(id(state))
-        if known is None or known[0] is not state:
-            known = self._moves[id(state)] = (state, Substitution(self.now.terms, state.terms))
-        return [known[1](term) for term in terms]
+        cached = self._moves.get(id(state))
+        if cached is None or cached[0] is not state:
+            cached = self._moves[id(state)] = (state, Substitution(self.now.terms, state.terms))
+        return [cached[1](term) for term in terms]
 
     def after(self, term: Term, instance: EncodedInstance) -> Term:
-        """What a term over ``now`` is worth after a step of the instance, as a term over ``now``."""
-        known = self._steps.get(id(instance))
-        if known is None or known[0] is not instance:
-            places = [self.now.terms[index] for index in instance.after]
-            known = self._steps[id(instance)] = (instance, Substitution(places, list(instance.after.values())))
-        return known[1](term)
+        """Return the value of ``term`` after a step of ``instance``, as a term over ``now``."""
+        cached = self._steps.get(id(instance))
+        if cached is None or cached[0] is not instance:
+            changed = [self.now.terms[index] for index in instance.after]
+            cached = self._steps[id(instance)] = (instance, Substitution(changed, list(instance.after.values())))
+        return cached[1](term)
 
     def step(self, index: int, cells: Sequence[Any]) -> Step:
-        """The step of an instance out of the state with these cell values."""
+        """Decode the step that instance ``index`` takes from a concrete state."""
         instance = self.instances[index].instance
         code = instance.message_code
         label = instance.label + (evaluate([code], cells)[0] if code is not None else 0)
         return self.system.step(label, cells)
 
     def relation(self, instance: EncodedInstance, after: StateVector) -> Term:
-        """That the instance steps from ``now`` to ``after``."""
-        equations = [mine == instance.after.get(index, self.now.terms[index]) for index, mine in enumerate(after.terms)]
+        """Return the transition relation of ``instance`` between ``now`` and ``after``."""
+        equations = [
+            primed == instance.after.get(index, self.now.terms[index]) for index, primed in enumerate(after.terms)
+        ]
         return z3.And(instance.enabled, *equations)
 
     @cached_property
     def fault(self) -> Term:
-        """That a step of the state is a fault of the model."""
+        """The condition that some step from the current state has a model error."""
         return simplified(z3.Or([i.fault for i in self.instances]))
 
     def asked(self, scope: Scope) -> Term:
-        """That a property of this scope is asked in the state."""
+        """Return the condition under which properties of ``scope`` are checked in the current state."""
         if scope is Scope.ALWAYS:
             return z3.BoolVal(True)
         steps = [i.enabled for i in self.instances if scope not in i.beside]
         return z3.And(z3.Not(self.fault), *[z3.Not(step) for step in steps])
 
     def violated(self, predicate: Predicate, scope: Scope) -> Term:
-        """That the property is asked in the state and is false there."""
+        """Return the condition that the property is in scope and false."""
         truth = self.translator.truth
         return simplified(z3.And(self.asked(scope), z3.Not(truth(predicate.fault)), z3.Not(truth(predicate.value))))
 
     def undefined(self, predicate: Predicate, scope: Scope) -> Term:
-        """That the property is asked in the state and cannot be told there: a fault of the model."""
+        """Return the condition that the property is in scope and has a model error."""
         return simplified(z3.And(self.asked(scope), self.translator.truth(predicate.fault)))
 
 
 class Substitution:
-    """Each old term replaced by a new one of its sort, all at once: as ``z3.substitute``, prepared for many terms.
-
-    Raises ``ValueError`` where sorts differ.
-    """
+    """A reusable ``z3.substitute``, for applying one substitution to many terms. Sorts must match."""
 
     def __init__(self, old: Sequence[Term], new: Sequence[Term]) -> None:
         if not all(a.sort().eq(b.sort()) for a, b in zip(old, new, strict=True)):
             raise ValueError("a term can be replaced by one of its sort only")
-        self._kept = (tuple(old), tuple(new))  # Z3 frees what nobody holds
+        self._kept = (tuple(old), tuple(new))  # keeps the raw ASTs alive
         self._count = len(old)
         self._from = (z3.Ast * self._count)(*[term.as_ast() for term in old])
         self._to = (z3.Ast * self._count)(*[term.as_ast() for term in new])
 
     def __call__(self, term: Term) -> Term:
-        """The term with everything replaced."""
         keep_going()
-        found = z3core.Z3_substitute(term.ctx.ref(), term.as_ast(), self._count, self._from, self._to)
-        return z3.z3._to_expr_ref(found, term.ctx)
+        ast = z3core.Z3_substitute(term.ctx.ref(), term.as_ast(), self._count, self._from, self._to)
+        return z3.z3._to_expr_ref(ast, term.ctx)

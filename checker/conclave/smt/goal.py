@@ -1,4 +1,4 @@
-"""What is to be shown of every reachable state: the property where it is asked, and that no step is a fault."""
+"""The safety goal of the symbolic engines: the property holds whenever in scope, and no step has a model error."""
 
 from __future__ import annotations
 
@@ -22,15 +22,16 @@ SAID = {
     "undefined": (Outcome.MODEL_ERROR, "the property cannot be evaluated in the last state"),
     "fault": (Outcome.MODEL_ERROR, "the last step is a fault of the model"),
 }
-"""What can be wrong with a state, the most telling first: the outcome, and what is said of a run that ends there."""
+"""The ways in which a state can fail, in order of priority, each with its outcome and message."""
 
 
 @dataclass(frozen=True)
 class Mistake:
-    """A state in which something is wrong, and the run to it.
+    """A run to a state that fails the goal.
 
-    what: one of the names in ``SAID``. cells: the states of the run. instances: by index, what leads from each to the
-    next; one more, the step that is a fault of the model, where that is what is wrong.
+    kind: a key of ``FAILURE_KINDS``.
+    cells: the states of the run.
+    instances: the index of each instance taken. If a step has a model error, that step is appended.
     """
 
     what: str
@@ -40,7 +41,7 @@ class Mistake:
 
 @dataclass(frozen=True)
 class Goal:
-    """A property of states of one encoding, and where it is asked."""
+    """A state property with its scope, over one encoding."""
 
     encoding: Encoding
     predicate: Predicate
@@ -48,47 +49,46 @@ class Goal:
 
     @cached_property
     def violated(self) -> Term:
-        """That the property is asked in the state and is false there."""
+        """The condition that the property is in scope and false."""
         return self.encoding.violated(self.predicate, self.scope)
 
     @cached_property
     def undefined(self) -> Term:
-        """That the property is asked in the state and cannot be told there: a fault of the model."""
+        """The condition that the property is in scope and has a model error."""
         return self.encoding.undefined(self.predicate, self.scope)
 
     @property
     def fault(self) -> Term:
-        """That a step of the state is a fault of the model."""
+        """The condition that some step has a model error."""
         return self.encoding.fault
 
     @cached_property
     def bad(self) -> Term:
-        """That anything is wrong with the state."""
+        """The condition that the state fails in any way."""
         return simplified(z3.Or(self.violated, self.undefined, self.fault))
 
     def steps(self, batches: Batches, rows: Rows) -> list[tuple[NDArray[np.bool_], NDArray[np.bool_]]]:
-        """For each instance, in which of the states its guard is true, and in which it runs into a fault."""
-        found = []
+        """Return, for each instance, the masks of the states in which its guard holds and in which it has an error."""
+        masks = []
         for instance in self.encoding.system.instances:
-            guard, fault = batches.evaluate([instance.guard, instance.fault], rows)
-            found.append((_column(guard, rows), _column(fault, rows)))
-        return found
+            guard, error = batches.evaluate([instance.guard, instance.fault], rows)
+            masks.append((_column(guard, rows), _column(error, rows)))
+        return masks
 
     def judged(
         self, batches: Batches, rows: Rows, steps: Sequence[tuple[NDArray[np.bool_], NDArray[np.bool_]]]
     ) -> dict[str, NDArray[np.bool_]]:
-        """In which of the states, which have these steps, what is wrong, by the names of ``SAID``."""
-        fault, stays = np.zeros(len(rows), bool), np.ones(len(rows), bool)
-        for instance, (guard, wrong) in zip(self.encoding.instances, steps, strict=True):
-            fault |= wrong
+        """Return the mask of the failing states for each key of ``FAILURE_KINDS``, given ``evaluate_guards``."""
+        has_error, is_blocked = np.zeros(len(rows), bool), np.ones(len(rows), bool)
+        for instance, (guard, error) in zip(self.encoding.instances, steps, strict=True):
+            has_error |= error
             if self.scope not in instance.beside:
-                stays &= ~guard
-        value, untold = batches.evaluate([self.predicate.value, self.predicate.fault], rows)
-        asked = np.ones(len(rows), bool) if self.scope is Scope.ALWAYS else stays & ~fault
-        undefined = asked & _column(untold, rows)
-        return {"violated": asked & ~undefined & ~_column(value, rows), "undefined": undefined, "fault": fault}
+                is_blocked &= ~guard
+        value, predicate_error = batches.evaluate([self.predicate.value, self.predicate.fault], rows)
+        in_scope = np.ones(len(rows), bool) if self.scope is Scope.ALWAYS else is_blocked & ~has_error
+        undefined = in_scope & _column(predicate_error, rows)
+        return {"violated": in_scope & ~undefined & ~_column(value, rows), "undefined": undefined, "fault": has_error}
 
 
 def _column(value: Column, rows: Rows) -> NDArray[np.bool_]:
-    """Truth values as one for each row."""
     return np.broadcast_to(np.asarray(value, bool), len(rows))

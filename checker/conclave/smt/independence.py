@@ -1,6 +1,6 @@
-"""Which steps may be exchanged: neither touches what the other writes, or else Z3 says that it makes no difference.
+"""The dependency relation between steps. Two steps are independent if they commute whenever both are enabled.
 
-For example, one may put a message into a link, and the other may take one out, in any order, if both are possible.
+Disjoint read and write sets suffice. For other pairs, such as a send and a receive on one link, Z3 tries to prove it.
 """
 
 from __future__ import annotations
@@ -16,36 +16,34 @@ from conclave.smt.solvers import check
 from conclave.smt.system_circuit import Move, SystemCircuit
 
 MOST_WORK = 1_000_000
-"""What Z3 may spend on a question, by its own count; where that does not suffice, steps keep their order."""
+"""Z3's resource limit for one pair. An undecided pair counts as dependent."""
 MOST_QUESTIONS = 120
-"""Where there were more questions, Z3 is not asked: that would take longer than it saves."""
+"""With more conflicting pairs, calling Z3 costs more than it saves."""
 
 
 def ordered_pairs(system: SystemCircuit) -> list[list[int]]:
-    """For each move the numbers of those that may not be exchanged with it, itself included."""
+    """Return, for each step, the indices of the steps that depend on it, including itself."""
     pairs = list(_touching(system.moves))
     if len(pairs) <= MOST_QUESTIONS:
-        exchange = _Exchange(system.encoding)
-        pairs = [(j, k) for j, k in pairs if not exchange.is_possible(system.moves[j], system.moves[k])]
-    found = [[k] for k in range(len(system.moves))]
+        prover = _Exchange(system.encoding)
+        pairs = [(j, k) for j, k in pairs if not prover.is_possible(system.moves[j], system.moves[k])]
+    dependent = [[k] for k in range(len(system.moves))]
     for j, k in pairs:
-        found[j].append(k)
-        found[k].append(j)
-    return found
+        dependent[j].append(k)
+        dependent[k].append(j)
+    return dependent
 
 
-def _touching(moves: Sequence[Move]) -> Iterator[tuple[int, int]]:
-    """The pairs of which one reads or writes what the other writes."""
-    for j, one in enumerate(moves):
+def _touching(steps: Sequence[Move]) -> Iterator[tuple[int, int]]:
+    """Yield the pairs in which one step reads or writes a bit that the other writes."""
+    for j, a in enumerate(steps):
         keep_going()
-        for k, other in enumerate(moves[:j]):
-            if one.written & (other.read | other.written) or other.written & one.read:
+        for k, b in enumerate(steps[:j]):
+            if a.written & (b.read | b.written) or b.written & a.read:
                 yield j, k
 
 
 class _Exchange:
-    """Two steps out of any type-correct state in which both are possible, in both orders."""
-
     def __init__(self, encoding: Encoding) -> None:
         self._encoding = encoding
         self._solver = z3.SolverFor("QF_BV")
@@ -53,21 +51,21 @@ class _Exchange:
         self._solver.set("rlimit", MOST_WORK)
         self._solver.add(encoding.well_typed)
 
-    def is_possible(self, one: Move, other: Move) -> bool:
-        """Whether both orders are possible, and lead to the same state."""
-        a, b = (self._encoding.instances[move.instance] for move in (one, other))
+    def is_possible(self, first: Move, second: Move) -> bool:
+        """Return whether, in all well-typed states that enable both steps, both orders exist and end in one state."""
+        a, b = (self._encoding.instances[step.instance] for step in (first, second))
         self._solver.push()
         self._solver.add(a.enabled, b.enabled, z3.Not(self._same(a, b)))
-        answer = check(self._solver)
+        result = check(self._solver)
         self._solver.pop()
-        return bool(answer == z3.unsat)
+        return bool(result == z3.unsat)
 
     def _same(self, a: EncodedInstance, b: EncodedInstance) -> z3.BoolRef:
         encoding = self._encoding
         now = encoding.now.terms
-        same = [encoding.after(b.enabled, a), encoding.after(a.enabled, b)]
+        conditions = [encoding.after(b.enabled, a), encoding.after(a.enabled, b)]
         for index in a.after.keys() | b.after.keys():
             a_then_b = encoding.after(b.after.get(index, now[index]), a)
             b_then_a = encoding.after(a.after.get(index, now[index]), b)
-            same.append(a_then_b == b_then_a)
-        return z3.And(same)
+            conditions.append(a_then_b == b_then_a)
+        return z3.And(conditions)

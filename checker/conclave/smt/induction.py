@@ -1,9 +1,9 @@
-"""k-induction: a property holds if it does in the first k states of every run, and after any k states in which it does.
+"""k-induction: a property is invariant if it holds in the first k states of every run, and after any k good states.
 
-M. Sheeran, S. Singh, G. Stålmarck, *Checking Safety Properties Using Induction and a SAT-Solver* (FMCAD 2000). The
-states of the step differ from each other, as those of a shortest counterexample do. The model's lemmas help, as far as
-they are proved: the largest set of them that every step preserves is found as by Houdini (C. Flanagan, K. R. M. Leino,
-*Houdini, an Annotation Assistant for ESC/Java*, FME 2001).
+See M. Sheeran, S. Singh, G. Stålmarck, *Checking Safety Properties Using Induction and a SAT-Solver* (FMCAD 2000). The
+states of the inductive step are distinct, like those of a shortest counterexample. The hypothesis is strengthened by
+the largest inductive subset of the model's lemmas (C. Flanagan, K. R. M. Leino, *Houdini, an Annotation Assistant for
+ESC/Java*, FME 2001).
 """
 
 from __future__ import annotations
@@ -26,16 +26,16 @@ from conclave.smt.unrolling import Unrolling
 
 
 class Induction:
-    """The proof of one property, for k = 1, 2, ...; both cases are asked of the same runs.
+    """Incremental k-induction for one property. The base case and the step share one unrolling.
 
-    candidates: conditions that may hold in all reachable states.
+    candidates: unproved lemmas that may strengthen the hypothesis.
     """
 
     def __init__(self, goal: Goal, limits: Limits, candidates: Sequence[Predicate] = ()) -> None:
         self._goal, self._limits = goal, limits
         self._runs = Unrolling(goal.encoding, limits)
         self._initial = self._runs.named(goal.encoding.initial, "initial", 0)
-        self._candidates = [self._term(one) for one in candidates]
+        self._candidates = [self._term(lemma) for lemma in candidates]
         self._lemmas: list[Term] = []
         self._k = 1
 
@@ -43,37 +43,36 @@ class Induction:
         encoding = self._goal.encoding
         return z3.Not(z3.Or(encoding.violated(predicate, Scope.ALWAYS), encoding.undefined(predicate, Scope.ALWAYS)))
 
-    def prove(self, most_k: int, conflicts: int) -> SymbolicResult | None:
-        """Go on up to this k; None if that does not decide it, or a question leads to more conflicts.
-
-        Raises ``GaveUp``.
+    def prove(self, max_k: int, conflicts: int) -> SymbolicResult | None:
+        """Continue up to ``max_k``. Return None if undecided or if a query exceeds ``conflicts``. May raise
+        ``GaveUp``.
         """
         self._runs.solver.set("max_conflicts", conflicts)
         try:
-            while self._k <= most_k:
-                found = self._base_case() or self._step_case()
-                if found is not None:
-                    return found
+            while self._k <= max_k:
+                result = self._base_case() or self._step_case()
+                if result is not None:
+                    return result
                 self._k += 1
         except TooHard:
             pass
         return None
 
     def _base_case(self) -> SymbolicResult | None:
-        """A violation after k - 1 steps. Afterwards, the runs have k steps, and only their last state may be bad."""
-        runs, goal, last = self._runs, self._goal, self._k - 1
-        if runs.length > last:
+        """Look for a violation after k - 1 steps. If there is none, assume so and unroll one more step."""
+        unrolling, goal, last = self._runs, self._goal, self._k - 1
+        if unrolling.length > last:
             return None
-        for wrong, name in ((goal.violated, "violated"), (goal.bad, "bad")):  # the most telling first
-            if self._limits.holds(runs.solver, self._initial, runs.named(wrong, name, last)):
-                mistake = shortened(goal, *runs.instances(runs.solver.model()))
-                assert mistake is not None, "nothing is wrong at the end of a run that was to show it"
-                found = run_to(goal.encoding, mistake, last - 1, is_shortest=True)
-                return found.by("the base case of k-induction")
-        runs.assert_at(z3.Not(goal.bad), last)
-        runs.extend()
+        for condition, name in ((goal.violated, "violated"), (goal.bad, "bad")):  # in order of priority
+            if self._limits.holds(unrolling.solver, self._initial, unrolling.named(condition, name, last)):
+                failure = shortened(goal, *unrolling.instances(unrolling.solver.model()))
+                assert failure is not None, "nothing is wrong at the end of a run that was to show it"
+                result = run_to(goal.encoding, failure, last - 1, is_shortest=True)
+                return result.by("the base case of k-induction")
+        unrolling.assert_at(z3.Not(goal.bad), last)
+        unrolling.extend()
         for lemma in self._lemmas:
-            runs.assert_at(lemma, self._k)
+            unrolling.assert_at(lemma, self._k)
         return None
 
     def _step_case(self) -> SymbolicResult | None:
@@ -84,50 +83,50 @@ class Induction:
             if self._is_followed_by_bad():
                 return None
         k, count = self._k, len(self._lemmas)
-        helped = f" and {plural(count, 'lemma')} of the model" if count else ""
+        with_lemmas = f" and {plural(count, 'lemma')} of the model" if count else ""
         reason = "every step preserves the property" if k == 1 else f"any {k} good states are followed by a good one"
-        found = SymbolicResult(Outcome.HOLDS, reason, k - 1, invariant=tuple(self._lemmas) if k == 1 else None)
-        return found.by(f"k-induction with k={k}{helped}")
+        result = SymbolicResult(Outcome.HOLDS, reason, k - 1, invariant=tuple(self._lemmas) if k == 1 else None)
+        return result.by(f"k-induction with k={k}{with_lemmas}")
 
     def _is_followed_by_bad(self) -> bool:
-        """Whether k different good states may lead to a bad one. States are told to differ once they have not."""
-        runs = self._runs
-        bad = runs.named(self._goal.bad, "bad", self._k)
-        while self._limits.holds(runs.solver, bad):
+        """Return whether k distinct good states can lead to a bad one. Distinctness constraints are added lazily."""
+        unrolling = self._runs
+        bad = unrolling.named(self._goal.bad, "bad", self._k)
+        while self._limits.holds(unrolling.solver, bad):
             if self._k == 1:
                 return True
-            model = runs.solver.model()
-            states = [(frame, frame.read(model)) for frame in runs.frames[:-1]]
-            same = [(a, b) for (a, one), (b, other) in combinations(states, 2) if one == other]
-            if not same:
+            model = unrolling.solver.model()
+            states = [(frame, frame.read(model)) for frame in unrolling.frames[:-1]]
+            duplicates = [(a, b) for (a, x), (b, y) in combinations(states, 2) if x == y]
+            if not duplicates:
                 return True
-            for a, b in same:
-                runs.solver.add(z3.Or([x != y for x, y in zip(a.terms, b.terms, strict=True)]))
+            for a, b in duplicates:
+                unrolling.solver.add(z3.Or([x != y for x, y in zip(a.terms, b.terms, strict=True)]))
         return False
 
     def _prove_lemmas(self) -> None:
-        """Keep the candidates that hold initially and that steps out of good states preserve; the runs have one step.
+        """Run Houdini on the one-step unrolling: keep the candidates that are inductive relative to the goal.
 
-        They hold in every state of a shortest counterexample, so they are demanded of all states of the runs.
+        They hold along every shortest counterexample, so they are asserted in all frames.
         """
-        runs = self._runs
+        unrolling = self._runs
         kept = dict(enumerate(self._candidates))
-        before = {k: runs.named(one, f"lemma {k}", 0) for k, one in kept.items()}
-        first = self._limits.solver()  # the runs leave out initial states without a step
-        first.add(self._goal.encoding.initial, self._goal.encoding.well_typed)
-        for k, one in [*kept.items()]:
-            first.add(z3.Bool(f"broken {k}") == z3.Not(one))
-            if self._limits.holds(first, z3.Bool(f"broken {k}")):
+        before = {k: unrolling.named(lemma, f"lemma {k}", 0) for k, lemma in kept.items()}
+        initial_solver = self._limits.solver()  # the unrolling excludes terminal initial states
+        initial_solver.add(self._goal.encoding.initial, self._goal.encoding.well_typed)
+        for k, lemma in [*kept.items()]:
+            initial_solver.add(z3.Bool(f"broken {k}") == z3.Not(lemma))
+            if self._limits.holds(initial_solver, z3.Bool(f"broken {k}")):
                 del kept[k]
-        after = {k: runs.named(z3.Not(one), f"broken {k}", 1) for k, one in kept.items()}
+        after = {k: unrolling.named(z3.Not(lemma), f"broken {k}", 1) for k, lemma in kept.items()}
         is_stable = False
         while not is_stable:
             is_stable = True
             for k in [*kept]:
-                if self._limits.holds(runs.solver, after[k], *(before[other] for other in kept)):
+                if self._limits.holds(unrolling.solver, after[k], *(before[j] for j in kept)):
                     del kept[k]
                     is_stable = False
         self._candidates, self._lemmas = [], [*kept.values()]
         for lemma in self._lemmas:
-            runs.assert_at(lemma, 0)
-            runs.assert_at(lemma, 1)
+            unrolling.assert_at(lemma, 0)
+            unrolling.assert_at(lemma, 1)

@@ -1,9 +1,8 @@
-"""Proofs by an inductive invariant, which a certificate can hold: the set of all reachable states.
+"""Proves a property with the strongest inductive invariant, the set of reachable states, for use in a certificate.
 
-Where there are few enough to be listed, it is written as a decision diagram. Equal continuations are shared, so that
-the formula is far smaller than the list (R. Bryant, *Graph-Based Algorithms for Boolean Function Manipulation*, IEEE
-Trans. Computers 35(8), 1986; here a variable has many values). That no reachable state was left out is not taken on
-trust: it is what the obligations say.
+If the states can be enumerated, they are encoded as a multi-valued decision diagram, which is far smaller than their
+list (R. Bryant, *Graph-Based Algorithms for Boolean Function Manipulation*, IEEE Trans. Computers 35(8), 1986). The
+enumeration is not trusted: the proof obligations show that it is complete.
 """
 
 from __future__ import annotations
@@ -31,15 +30,14 @@ from conclave.smt.queue_slots import Queue
 from conclave.smt.result import SymbolicResult, run_to
 
 MOST_LISTED = 300_000
-"""So many states may be listed."""
 
 
 def prove_by_listing(
     goal: Goal, limits: Limits, levels: Levels | None = None, states: int = MOST_LISTED, depth: int = MOST_LISTED
 ) -> SymbolicResult | None:
-    """What all reachable states show; None where there are more ``states``, or some beyond ``depth``.
+    """Decide the goal by enumeration, resuming ``levels`` if given. May raise ``GaveUp``.
 
-    levels: a list to go on with. Raises ``GaveUp``.
+    Return None if there are more than ``states`` states, or any beyond ``depth``.
     """
     if not can_be_listed(goal):
         return None
@@ -48,15 +46,15 @@ def prove_by_listing(
     while not levels.is_complete:
         if levels.is_full or len(levels) > states or levels.clean >= depth:
             return None
-        mistake = levels.advance()
-        if mistake is not None:
-            return run_to(goal.encoding, mistake, levels.clean, is_shortest=True).by("a list of the nearest states")
+        failure = levels.advance()
+        if failure is not None:
+            return run_to(goal.encoding, failure, levels.clean, is_shortest=True).by("a list of the nearest states")
     parts, size = closed_set(goal.encoding, levels.batches, levels.rows)
     demand_inductive(goal, parts, limits)
-    words = f"every step keeps the set of all {grouped(len(levels))} reachable states"
+    reason = f"every step keeps the set of all {grouped(len(levels))} reachable states"
     return SymbolicResult(
         Outcome.HOLDS,
-        f"{words}, in a diagram of {grouped(size)} nodes",
+        f"{reason}, in a diagram of {grouped(size)} nodes",
         levels.clean,
         invariant=tuple(parts),
         listed=len(levels),
@@ -66,54 +64,50 @@ def prove_by_listing(
 # The decision diagram.
 
 Node = tuple[tuple[int, int], ...]
-"""Values of a variable, ascending, each with the number of the node of the next variable that it leads to."""
+"""The edges of a diagram node: ascending values, each with the index of a child in the level below."""
 
 
 @dataclass(frozen=True)
 class Diagram:
-    """Levels from the last variable to the first, each with its nodes; the first level's nodes lead to node 0, true.
-
-    The last level has a single node: where to begin.
-    """
+    """A decision diagram, stored bottom up. Level 0 points to the terminal *true*; the last level is the root."""
 
     levels: tuple[tuple[Node, ...], ...]
 
     @property
     def size(self) -> int:
-        """How many nodes there are."""
         return sum(len(level) for level in self.levels)
 
 
 def diagram(table: NDArray[np.int64]) -> Diagram:
-    """The diagram of the rows of a table, a variable for each column."""
+    """Build the diagram of a table's rows, with one variable per column."""
     rows = np.unique(table, axis=0)
-    leads_to = np.zeros(len(rows), np.int64)
+    children = np.zeros(len(rows), np.int64)
     levels = []
     for column in reversed(range(table.shape[1])):
         keep_going()
-        fresh = np.ones(len(rows), bool)
-        fresh[1:] = (rows[1:, :column] != rows[:-1, :column]).any(axis=1)
-        starts = np.flatnonzero(fresh)
-        level, leads_to = _merged(rows[:, column], leads_to, starts)
+        starts_group = np.ones(len(rows), bool)
+        starts_group[1:] = (rows[1:, :column] != rows[:-1, :column]).any(axis=1)
+        starts = np.flatnonzero(starts_group)
+        level, children = _merged(rows[:, column], children, starts)
         rows = rows[starts]
         levels.append(level)
     return Diagram(tuple(levels))
 
 
 def _merged(
-    values: NDArray[np.int64], leads_to: NDArray[np.int64], starts: NDArray[np.int64]
+    values: NDArray[np.int64], children: NDArray[np.int64], starts: NDArray[np.int64]
 ) -> tuple[tuple[Node, ...], NDArray[np.int64]]:
-    """The different nodes among those that begin at ``starts``, and the number of each."""
-    pairs = list(zip(values.tolist(), leads_to.tolist(), strict=True))
+    """Return the distinct nodes among the groups of edges that begin at ``starts``, and the index of each group."""
+    pairs = list(zip(values.tolist(), children.tolist(), strict=True))
     numbers: dict[Node, int] = {}
-    found = []
+    indices = []
     for start, end in zip(starts.tolist(), [*starts[1:].tolist(), len(pairs)], strict=True):
-        found.append(numbers.setdefault(tuple(pairs[start:end]), len(numbers)))
-    return tuple(numbers), np.array(found, np.int64)
+        indices.append(numbers.setdefault(tuple(pairs[start:end]), len(numbers)))
+    return tuple(numbers), np.array(indices, np.int64)
 
 
 def closed_set(encoding: Encoding, batches: Batches, rows: Rows) -> tuple[list[Term], int]:
-    """Conditions over ``now`` that hold in the states of the rows alone, and the size of their diagram."""
+    """Return conditions over ``now`` that hold in exactly these states, and the size of their diagram."""
     if not batches.columns:
         return [], 0
     constants, columns = zip(*_columns(encoding, batches, rows), strict=True)
@@ -121,25 +115,22 @@ def closed_set(encoding: Encoding, batches: Batches, rows: Rows) -> tuple[list[T
     fixed = [_is(constants[k], int(columns[k][0])) for k in range(len(columns)) if k not in set(varying)]
     if not varying:
         return fixed, 0
-    found = diagram(np.stack([columns[k] for k in varying], axis=1))
-    return [*fixed, _term(found, [constants[k] for k in varying])], found.size
+    mdd = diagram(np.stack([columns[k] for k in varying], axis=1))
+    return [*fixed, _term(mdd, [constants[k] for k in varying])], mdd.size
 
 
 def _columns(encoding: Encoding, batches: Batches, rows: Rows) -> Iterator[tuple[Term, NDArray[np.int64]]]:
-    """Each Z3 constant of a state, with its value in each row (for truth values 0 or 1).
-
-    What belongs to one node stands together, which makes the diagram a good deal smaller.
-    """
+    """Yield each Z3 constant with its value in each row, grouped by process to keep the diagram small."""
     cells = encoding.system.cells
     for number in sorted(batches.columns, key=lambda number: _first_index(cells[number].name)):
-        place = batches.columns[number]
+        columns = batches.columns[number]
         value: Any = encoding.now.values[number]
-        first = rows[:, place.start]
+        first = rows[:, columns.start]
         if isinstance(value, Queue):
             for k, used in enumerate(value.used):
                 yield used, (first > k).astype(np.int64)
                 if value.items:
-                    yield value.items[k], rows[:, place.start + 1 + k]
+                    yield value.items[k], rows[:, columns.start + 1 + k]
         elif isinstance(value, Number):
             if value.term is not None:
                 yield value.term, first - value.low
@@ -148,9 +139,9 @@ def _columns(encoding: Encoding, batches: Batches, rows: Rows) -> Iterator[tuple
 
 
 def _first_index(name: str) -> str:
-    """``0`` of ``net[0][1]``; nothing of a name without an index."""
-    found = re.search(r"\[([^]]*)\]", name)
-    return found[1] if found else ""
+    """Return ``0`` for ``net[0][1]``, and the empty string for a name without an index."""
+    match = re.search(r"\[([^]]*)\]", name)
+    return match[1] if match else ""
 
 
 def _is(constant: Term, value: int) -> Term:
@@ -159,9 +150,9 @@ def _is(constant: Term, value: int) -> Term:
     return constant == value
 
 
-def _term(found: Diagram, constants: Sequence[Term]) -> Term:
+def _term(mdd: Diagram, constants: Sequence[Term]) -> Term:
     below = [z3.BoolVal(True)]
-    for constant, level in zip(reversed(constants), found.levels, strict=True):
+    for constant, level in zip(reversed(constants), mdd.levels, strict=True):
         below = [_node(constant, node, below) for node in level]
     return below[0]
 

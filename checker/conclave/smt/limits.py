@@ -1,4 +1,4 @@
-"""The time and the memory that a question to Z3 may take, and what is said when Z3 does not answer."""
+"""Time and memory limits for Z3 queries, and the exceptions raised when Z3 returns ``unknown``."""
 
 from __future__ import annotations
 
@@ -12,36 +12,36 @@ from conclave.smt.numbers import Term
 from conclave.smt.solvers import check
 
 SEED = 0
-"""The seed of all solvers: the same question gets the same answer."""
+"""The seed of all solvers, for reproducible results."""
 
 
 NO_MORE = "sat.max.conflicts"
-"""What Z3 says when a question has led to as many conflicts as it may."""
+"""Z3's ``reason_unknown`` when a query reaches its conflict limit."""
 NO_LIMIT = 2**32 - 1
-"""Any time, any memory, any number of conflicts, for Z3."""
+"""The value that disables a limit in Z3."""
 
 
 class TooHard(GaveUp):
-    """A question has led to as many conflicts as it may: something else may be better."""
+    """A query reached its conflict limit. Another method may do better."""
 
 
 @dataclass
 class Limits(Deadline):
-    """The limits of one run: a deadline, and ``memory`` of the process in megabytes (None: any)."""
+    """A deadline, plus a memory limit in megabytes (None for no limit)."""
 
     memory: int | None = None
 
     def demand_room(self) -> None:
-        """Raise ``GaveUp`` if Z3 holds too much already: it may crash if memory ends while it makes a solver."""
+        """Raise ``GaveUp`` if Z3 is already at the limit, since it may crash when memory runs out in a constructor."""
         if self.memory is not None and z3.Z3_get_estimated_alloc_size() >= self.memory << 20:
             raise GaveUp(self.in_words("memory"))
 
     def solver(self) -> Any:
-        """A solver for bit-vectors and Booleans that remembers what it learns and obeys the memory limit."""
+        """Create an incremental solver for Booleans and bit-vectors."""
         return self._obeying(z3.SolverFor("QF_FD"))
 
     def plain_solver(self) -> Any:
-        """A solver for a single question, apart from the one that the engines rest on."""
+        """Create a solver for a single query, of another kind than the engines use."""
         return self._obeying(z3.SolverFor("QF_BV"))
 
     def _obeying(self, solver: Any) -> Any:
@@ -49,33 +49,33 @@ class Limits(Deadline):
         return solver
 
     def holds(self, solver: Any, *assumptions: Term) -> bool:
-        """Whether what is asserted is satisfiable under assumptions. Raises ``GaveUp`` if the solver does not tell."""
-        # Solvers outlive a question, and would keep the limit of the one before.
+        """Return whether the solver is satisfiable under ``assumptions``. Raise ``GaveUp`` if that is unknown."""
+        # A solver outlives a query, and would keep the previous limit.
         solver.set("max_memory", NO_LIMIT if self.memory is None else self.memory)
         try:
             with within(self):
-                answer = check(solver, *assumptions)
-        except z3.Z3Exception as problem:
-            raise self.problem(str(problem)) from None
-        if answer == z3.unknown:
+                result = check(solver, *assumptions)
+        except z3.Z3Exception as error:
+            raise self.problem(str(error)) from None
+        if result == z3.unknown:
             raise self.problem(solver.reason_unknown())
-        return bool(answer == z3.sat)
+        return bool(result == z3.sat)
 
-    def problem(self, words: str) -> GaveUp:
-        """What to raise when a solver does not answer, from the reason that it gives."""
-        if words == NO_MORE:
-            return TooHard(self.in_words(words))
-        late = self.seconds is not None and self.elapsed >= self.seconds
-        if "timeout" in words or ("canceled" in words and late):
+    def problem(self, reason: str) -> GaveUp:
+        """Translate Z3's reason for ``unknown`` to an exception."""
+        if reason == NO_MORE:
+            return TooHard(self.in_words(reason))
+        is_late = self.seconds is not None and self.elapsed >= self.seconds
+        if "timeout" in reason or ("canceled" in reason and is_late):
             return GaveUp(f"out of time after {self.elapsed:.0f} s")
-        if "interrupted" in words or "canceled" in words:
+        if "interrupted" in reason or "canceled" in reason:
             self.is_told = True
             return Interrupted(f"interrupted after {self.elapsed:.0f} s")
-        return GaveUp(self.in_words(words))
+        return GaveUp(self.in_words(reason))
 
-    def in_words(self, problem: object) -> str:
-        """Why Z3 stopped, from what it says itself."""
-        words = str(problem)
-        if "memory" in words:
+    def in_words(self, reason: object) -> str:
+        """Translate Z3's reason for stopping to a message for the user."""
+        text = str(reason)
+        if "memory" in text:
             return f"out of memory: Z3 needs more than {self.memory} MB"
-        return f"Z3 gave up: {words.splitlines()[0][:100] if words else 'it does not say why'}"
+        return f"Z3 gave up: {text.splitlines()[0][:100] if text else 'it does not say why'}"

@@ -1,7 +1,7 @@
-"""Whole numbers with known bounds as bit-vectors that are as narrow as the bounds allow.
+"""Bounded integers as bit-vectors of minimal width.
 
-A number from ``low`` to ``high`` is ``low`` plus an unsigned bit-vector; a constant has no bit-vector at all. Sums
-then cost no sign bits, and equal numbers of different types compare without being widened.
+A number in ``[low, high]`` is ``low`` plus an unsigned bit-vector, and a constant has no bit-vector. This offset
+encoding needs no sign bits. The arithmetic functions take the bounds of their result as ``low`` and ``high``.
 """
 
 from __future__ import annotations
@@ -17,7 +17,7 @@ Term = Any
 
 @dataclass(frozen=True)
 class Number:
-    """The value ``low`` + ``term`` (unsigned); ``term`` is None where ``low == high``."""
+    """The value ``low + term``, with ``term`` unsigned. ``term`` is None if ``low == high``."""
 
     term: Term
     low: int
@@ -25,27 +25,24 @@ class Number:
 
     @property
     def width(self) -> int:
-        """Bits of the term; 0 for a constant."""
         return width_of(self.low, self.high)
 
 
 def simplified(term: Term) -> Term:
-    """An equivalent term that is shorter."""
     return z3.simplify(term)
 
 
 def width_of(low: int, high: int) -> int:
-    """The bits that tell the numbers from ``low`` to ``high`` apart."""
+    """Return the number of bits needed for the range ``[low, high]``."""
     return (high - low).bit_length()
 
 
 def constant(value: int) -> Number:
-    """A number that is known."""
     return Number(None, value, value)
 
 
 def rebase(number: Number, low: int, width: int) -> Term:
-    """The bit-vector of ``width`` bits that holds the number minus ``low``, modulo 2^width."""
+    """Return ``number - low`` as a bit-vector, modulo 2^width."""
     if number.term is None:
         return z3.BitVecVal(number.low - low, width)
     term = number.term
@@ -58,37 +55,34 @@ def rebase(number: Number, low: int, width: int) -> Term:
 
 
 def _built(term_of_width: Any, low: int, high: int) -> Number:
-    """The number from ``low`` to ``high`` whose bit-vector ``term_of_width(width)`` makes."""
+    """Build a number from ``term_of_width(width)``, which is not called for a constant."""
     width = width_of(low, high)
     return Number(term_of_width(width) if width else None, low, high)
 
 
 def rebound(number: Number, low: int, high: int) -> Number:
-    """The same number with other bounds; any number within them where it lies outside."""
+    """Change the bounds of ``number``. The result is unspecified if the value lies outside them."""
     if (number.low, number.high) == (low, high):
         return number
     return _built(lambda width: rebase(number, low, width), low, high)
 
 
 def choose(condition: Term, a: Number, b: Number, low: int, high: int) -> Number:
-    """``a`` where the condition holds, otherwise ``b``."""
+    """Return ``a if condition else b``."""
     return _built(lambda width: z3.If(condition, rebase(a, low, width), rebase(b, low, width)), low, high)
 
 
 def equal(a: Number, b: Number) -> Term:
-    """Whether two numbers are equal."""
     x, y = _side_by_side(a, b)
     return x == y
 
 
 def less(a: Number, b: Number) -> Term:
-    """Whether ``a`` is less than ``b``."""
     x, y = _side_by_side(a, b)
     return z3.ULT(x, y)
 
 
 def at_most(a: Number, b: Number) -> Term:
-    """Whether ``a`` is at most ``b``."""
     x, y = _side_by_side(a, b)
     return z3.ULE(x, y)
 
@@ -100,7 +94,6 @@ def _side_by_side(a: Number, b: Number) -> tuple[Term, Term]:
 
 
 def add(a: Number, b: Number, low: int, high: int) -> Number:
-    """The sum."""
     if b.term is None:
         return Number(a.term, a.low + b.low, a.high + b.low)
     if a.term is None:
@@ -109,29 +102,27 @@ def add(a: Number, b: Number, low: int, high: int) -> Number:
 
 
 def subtract(a: Number, b: Number, low: int, high: int) -> Number:
-    """The difference."""
     if b.term is None:
         return Number(a.term, a.low - b.low, a.high - b.low)
     return _built(lambda width: rebase(a, low, width) - rebase(b, 0, width), low, high)
 
 
 def multiply(a: Number, b: Number, low: int, high: int) -> Number:
-    """The product."""
     return _built(lambda width: rebase(a, 0, width) * rebase(b, 0, width) - low, low, high)
 
 
 def divide(a: Number, b: Number, low: int, high: int) -> Number:
-    """The quotient rounded towards minus infinity; any number where the divisor is 0."""
+    """Divide, rounding toward minus infinity. The result is unspecified if ``b`` is 0."""
     return _built(lambda width: _cut(_divided(a, b, width)[0] - low, width), low, high)
 
 
 def modulo(a: Number, b: Number, low: int, high: int) -> Number:
-    """The remainder, with the sign of the divisor; any number where the divisor is 0."""
+    """Return the remainder, with the sign of ``b``. The result is unspecified if ``b`` is 0."""
     return _built(lambda width: _cut(_divided(a, b, width)[1] - low, width), low, high)
 
 
 def _divided(a: Number, b: Number, width: int) -> tuple[Term, Term]:
-    """Quotient and rest, at least so many bits wide."""
+    """Return quotient and remainder, at least ``width`` bits wide."""
     if a.low >= 0 and b.low >= 0:
         wide = max(_unsigned_bits(a, b), width)
         return divided(rebase(a, 0, wide), rebase(b, 0, wide))
@@ -144,7 +135,7 @@ def _unsigned_bits(a: Number, b: Number) -> int:
 
 
 def _signed_bits(a: Number, b: Number) -> int:
-    """Bits of a two's complement that holds both, and the quotient of the least number by -1."""
+    """Return a two's complement width that holds both numbers, even when divided by -1."""
     return 2 + max(abs(bound).bit_length() for number in (a, b) for bound in (number.low, number.high))
 
 
@@ -152,18 +143,18 @@ def _cut(term: Term, width: int) -> Term:
     return z3.Extract(width - 1, 0, term) if width < term.size() else term
 
 
-def bit_at(place: Number, low: int, high: int) -> Number:
-    """The mask with the bit at ``place`` alone; any mask where ``place`` is negative."""
+def bit_at(position: Number, low: int, high: int) -> Number:
+    """Return ``1 << position``. The result is unspecified if ``position`` is negative."""
 
     def term(width: int) -> Term:
-        wide = max(high.bit_length(), place.high.bit_length(), 1)
-        return _cut((z3.BitVecVal(1, wide) << rebase(place, 0, wide)) - low, width)
+        wide = max(high.bit_length(), position.high.bit_length(), 1)
+        return _cut((z3.BitVecVal(1, wide) << rebase(position, 0, wide)) - low, width)
 
     return _built(term, low, high)
 
 
 def combine_masks(operator: Any, a: Number, b: Number, low: int, high: int) -> Number:
-    """A bitwise operator on two masks, which are not negative."""
+    """Apply a bitwise operator to two non-negative numbers."""
     wide = _unsigned_bits(a, b)
     return _built(
         lambda width: _cut(operator(rebase(a, 0, max(wide, width)), rebase(b, 0, max(wide, width))) - low, width),
@@ -173,7 +164,7 @@ def combine_masks(operator: Any, a: Number, b: Number, low: int, high: int) -> N
 
 
 def count_bits(a: Number, low: int, high: int) -> Number:
-    """How many bits of a mask are set."""
+    """Return the population count of a mask."""
 
     def term(width: int) -> Term:
         bits = max(1, a.high.bit_length())
@@ -188,27 +179,27 @@ def count_bits(a: Number, low: int, high: int) -> Number:
 
 
 def extract(a: Number, shift: int, width: int) -> Number:
-    """``width`` bits from bit ``shift`` up, as a number from 0."""
+    """Return ``width`` bits of ``a``, starting at bit ``shift``, as an unsigned number."""
     return Number(z3.Extract(shift + width - 1, shift, rebase(a, 0, shift + width)), 0, (1 << width) - 1)
 
 
 def concatenate(parts: list[tuple[Number, int]]) -> Number:
-    """The lowest bits of numbers side by side, so many of each as given, the first in the lowest bits."""
+    """Concatenate the low bits of (number, width) pairs, least significant first."""
     terms = [rebase(number, 0, width) for number, width in reversed(parts) if width]
-    whole = z3.Concat(*terms) if len(terms) > 1 else terms[0]
-    return Number(whole, 0, (1 << whole.size()) - 1)
+    term = z3.Concat(*terms) if len(terms) > 1 else terms[0]
+    return Number(term, 0, (1 << term.size()) - 1)
 
 
 Bits = Any
-"""A bit-vector of Z3."""
+"""A Z3 bit-vector."""
 
 
-# Z3 rewrites its own division into operators with and without a divisor of zero, which neither its solver for finite
-# domains knows nor the SMT-LIB standard. So numbers are divided by shifting, comparing and subtracting.
+# Z3 rewrites division into internal operators that neither its finite-domain solver nor SMT-LIB supports. We therefore
+# encode long division.
 
 
 def divided(dividend: Bits, divisor: Bits) -> tuple[Bits, Bits]:
-    """Quotient and rest of unsigned bit-vectors of one width; anything where the divisor is 0."""
+    """Divide unsigned bit-vectors of equal width. The result is unspecified if the divisor is 0."""
     width = dividend.size()
     wide = z3.ZeroExt(1, divisor)
     rest = z3.BitVecVal(0, width + 1)
@@ -222,16 +213,16 @@ def divided(dividend: Bits, divisor: Bits) -> tuple[Bits, Bits]:
 
 
 def divided_down(dividend: Bits, divisor: Bits) -> tuple[Bits, Bits]:
-    """The quotient rounded towards minus infinity, and the rest with the sign of the divisor, in two's complement.
+    """Compute Python's ``divmod`` in two's complement. The result is unspecified if the divisor is 0.
 
-    Anything where the divisor is 0. The width must hold all numbers between the least and its negative.
+    The width must be enough to negate each operand.
     """
     minus, minus_divisor = dividend < 0, divisor < 0
     quotient, rest = divided(z3.If(minus, -dividend, dividend), z3.If(minus_divisor, -divisor, divisor))
     signed = z3.If(minus, -rest, rest)
     exact = rest == 0
-    one = z3.BitVecVal(1, dividend.size())
+    unit = z3.BitVecVal(1, dividend.size())
     return (
-        z3.If(minus == minus_divisor, quotient, z3.If(exact, -quotient, -quotient - one)),
+        z3.If(minus == minus_divisor, quotient, z3.If(exact, -quotient, -quotient - unit)),
         z3.If(z3.Or(exact, minus == minus_divisor), signed, signed + divisor),
     )

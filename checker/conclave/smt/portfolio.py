@@ -1,8 +1,8 @@
-"""The methods of ``induction`` and ``pdr`` in turn, each with more effort every time, until one decides.
+"""The portfolio behind the engines ``induction`` and ``pdr``: runs each method in turn, with growing budgets.
 
-No method is best: k-induction and Spacer prove what has a short reason, whatever the number of states; the list of all
-reachable states proves what has none; rounds find what is far away. Effort is counted in conflicts and states, so the
-answer does not depend on the machine.
+No method dominates. k-induction and Spacer find short proofs regardless of the number of states, enumeration handles
+properties that have no short proof, and bounded model checking finds deep bugs. Budgets count conflicts and states
+rather than time, so results do not depend on the machine.
 """
 
 from __future__ import annotations
@@ -29,22 +29,22 @@ from conclave.smt.spacer import Spacer
 
 ANY_DEPTH = 10**9
 FIRST_K, CONFLICTS = 3, 5_000
-"""k-induction at first: so far, and so many conflicts for a question."""
+"""The initial depth of k-induction, and its initial conflict limit per query."""
 WORK = 1_000_000
-"""Spacer at first, by Z3's own count: about a quarter of a second."""
+"""Spacer's initial resource limit, about a quarter of a second."""
 FEW_STATES, FEW_LEVELS = 20_000, 200
-"""The list at first."""
+"""The initial limits of enumeration."""
 FIRST_ROUNDS = 5
 GROWTH = 4
-"""Each turn has so many times the effort of the one before."""
+"""The factor by which budgets grow in each iteration."""
 SOON = 5
-"""So many attempts give each method a chance to find an invariant."""
+"""Enough attempts for every method to try once to find an invariant."""
 
 Attempts = Iterator[SymbolicResult | None]
 
 
 class Portfolio:
-    """The proof or refutation of one property. lemmas: gives those of the model."""
+    """Proves or refutes one property. ``lemmas`` returns the model's candidate lemmas."""
 
     def __init__(
         self,
@@ -60,32 +60,32 @@ class Portfolio:
         self._clean: int | None = None
 
     def by_induction(self) -> SymbolicResult:
-        """k-induction first."""
+        """Run the portfolio, starting with k-induction."""
         if not self._effort.use_lemmas:
             return self._first_of(self._without_lemmas())
         return self._first_of(self._in_turn(self._induct, self._reach))
 
     def by_pdr(self) -> SymbolicResult:
-        """Spacer first."""
+        """Run the portfolio, starting with Spacer."""
         return self._first_of(self._in_turn(self._reach, self._induct))
 
     def _first_of(self, attempts: Attempts) -> SymbolicResult:
-        """The first answer; where an invariant is wanted, a proof without one counts only if no other comes soon."""
+        """Return the first result. If an invariant is wanted, accept a proof without one only after more attempts."""
         proved: SymbolicResult | None = None
         try:
-            for number, found in enumerate(attempts):
-                if found is not None:
-                    is_bare = found.outcome is Outcome.HOLDS and found.invariant is None
-                    if not (is_bare and self._effort.wants_invariant):
-                        return found
-                    proved = proved or found
+            for number, result in enumerate(attempts):
+                if result is not None:
+                    lacks_invariant = result.outcome is Outcome.HOLDS and result.invariant is None
+                    if not (lacks_invariant and self._effort.wants_invariant):
+                        return result
+                    proved = proved or result
                 if proved is not None and number >= SOON:
                     break
-        except GaveUp as problem:
-            so_far = "" if self._clean is None else f", no violation within {self._clean} steps"
-            is_interrupted = isinstance(problem, Interrupted)
+        except GaveUp as error:
+            progress = "" if self._clean is None else f", no violation within {self._clean} steps"
+            is_interrupted = isinstance(error, Interrupted)
             return proved or SymbolicResult(
-                Outcome.UNKNOWN, f"{problem}{so_far}", self._clean, interrupted=is_interrupted
+                Outcome.UNKNOWN, f"{error}{progress}", self._clean, interrupted=is_interrupted
             )
         return proved or SymbolicResult(Outcome.UNKNOWN, "no short proof found")
 
@@ -97,19 +97,19 @@ class Portfolio:
         yield search.search(ANY_DEPTH).by("bounded model checking")
 
     def _in_turn(self, *provers: Callable[[int], SymbolicResult | None]) -> Attempts:
-        own, other = provers
-        yield own(1)
+        first, second = provers
+        yield first(1)
         if not self._effort.is_quick:
             yield self._list(FEW_STATES, FEW_LEVELS)
-        yield other(1)
+        yield second(1)
         if self._effort.is_quick:
             return
-        for turn in count(1):
-            scale = GROWTH**turn
+        for iteration in count(1):
+            scale = GROWTH**iteration
             yield self._list(MOST_LISTED, FEW_LEVELS * scale)
             yield from self._searches(scale // GROWTH)
-            yield own(scale)
-            yield other(scale)
+            yield first(scale)
+            yield second(scale)
 
     # The methods.
 
@@ -130,23 +130,23 @@ class Portfolio:
         return Levels(self._goal, self._limits, MOST_LISTED) if can_be_listed(self._goal) else None
 
     def _list(self, states: int, depth: int) -> SymbolicResult | None:
-        levels = self._levels
-        if levels is None:
+        enumerator = self._levels
+        if enumerator is None:
             return None
         try:
-            return prove_by_listing(self._goal, self._limits, levels, states, depth)
+            return prove_by_listing(self._goal, self._limits, enumerator, states, depth)
         finally:
-            self._note(levels.clean)
+            self._note(enumerator.clean)
 
     def _searches(self, scale: int) -> Attempts:
         effort, conflicts = replace(self._effort, rounds_only=True), min(sat.HARD * scale, NO_LIMIT)
         search = BoundedSearch(self._goal, self._rounds(self._limits), self._limits, effort, most_conflicts=conflicts)
-        found = search.search(FIRST_ROUNDS * scale)
-        self._note(found.depth)
-        if found.outcome is not Outcome.UNKNOWN or found.interrupted or found.reason.startswith("out of memory"):
-            yield found.by("bounded model checking")
+        result = search.search(FIRST_ROUNDS * scale)
+        self._note(result.depth)
+        if result.outcome is not Outcome.UNKNOWN or result.interrupted or result.reason.startswith("out of memory"):
+            yield result.by("bounded model checking")
         self._limits.check_time()
 
-    def _note(self, clean: int | None) -> None:
-        if clean is not None and clean >= 0:
-            self._clean = max(clean, self._clean or 0)
+    def _note(self, depth: int | None) -> None:
+        if depth is not None and depth >= 0:
+            self._clean = max(depth, self._clean or 0)

@@ -1,4 +1,4 @@
-"""Queues as slots: for each slot whether it is used, and what it holds. The head is in slot 0; unused slots hold 0."""
+"""Encodes a bounded queue as slots, each with a flag and an element. Slot 0 is the head; unused slots hold 0."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from conclave.smt.numbers import Number, Term, choose, constant, equal, rebase
 
 @dataclass(frozen=True)
 class Queue:
-    """A queue of ``bits`` bits an element. ``items`` is empty where elements take no bits."""
+    """A symbolic queue whose elements are ``bits`` wide. ``items`` is empty if ``bits`` is 0."""
 
     bits: int
     used: tuple[Term, ...]
@@ -20,24 +20,22 @@ class Queue:
 
     @property
     def capacity(self) -> int:
-        """How many elements there is room for."""
         return len(self.used)
 
 
 def empty(bits: int, capacity: int) -> Queue:
-    """The queue without elements."""
     return literal(bits, capacity, ())
 
 
 def literal(bits: int, capacity: int, elements: Sequence[int]) -> Queue:
-    """The queue of these packed elements, the head first."""
+    """Return the constant queue with these packed elements, head first."""
     used = tuple(z3.BoolVal(k < len(elements)) for k in range(capacity))
     padded = [*elements, *[0] * (capacity - len(elements))]
     return Queue(bits, used, tuple(z3.BitVecVal(element, bits) for element in padded) if bits else ())
 
 
 def push(queue: Queue, element: Number) -> Queue:
-    """The queue with one element more at its tail; what is in a full queue stays as it is."""
+    """Append an element. A full queue is unchanged."""
     if not queue.used:
         return queue
     used = [z3.BoolVal(True), *queue.used[:-1]]
@@ -51,7 +49,7 @@ def push(queue: Queue, element: Number) -> Queue:
 
 
 def prepend(queue: Queue, element: Number) -> Queue:
-    """The queue with one element more at its head; the tail of a full queue drops out."""
+    """Insert an element at the head. A full queue loses its last element."""
     if not queue.used:
         return queue
     used = (z3.BoolVal(True), *queue.used[:-1])
@@ -60,7 +58,7 @@ def prepend(queue: Queue, element: Number) -> Queue:
 
 
 def pop(queue: Queue) -> Queue:
-    """The queue without its head."""
+    """Remove the head."""
     if not queue.used:
         return queue
     zero = z3.BitVecVal(0, queue.bits or 1)
@@ -72,7 +70,7 @@ def pop(queue: Queue) -> Queue:
 
 
 def select(condition: Term, a: Queue, b: Queue) -> Queue:
-    """``a`` where the condition holds, otherwise ``b``."""
+    """Return ``a if condition else b``."""
     return Queue(
         a.bits,
         tuple(z3.If(condition, x, y) for x, y in zip(a.used, b.used, strict=True)),
@@ -81,29 +79,28 @@ def select(condition: Term, a: Queue, b: Queue) -> Queue:
 
 
 def length(queue: Queue) -> Number:
-    """How many elements there are."""
-    found = constant(0)
+    count = constant(0)
     for k, used in enumerate(queue.used, start=1):
-        found = choose(used, constant(k), found, 0, k)
-    return found
+        count = choose(used, constant(k), count, 0, k)
+    return count
 
 
 def item(queue: Queue, index: Number) -> Number:
-    """The element at an index; any where there is none."""
+    """Return the element at ``index``. The result is unspecified if there is none."""
     if not queue.items:
         return constant(0)
     high = (1 << queue.bits) - 1
     if index.term is None:
         return Number(queue.items[index.low if 0 <= index.low < queue.capacity else 0], 0, high)
-    found = queue.items[-1]
+    element = queue.items[-1]
     for k in range(queue.capacity - 2, -1, -1):
         if index.low <= k <= index.high:
-            found = z3.If(equal(index, constant(k)), queue.items[k], found)
-    return Number(found, 0, high)
+            element = z3.If(equal(index, constant(k)), queue.items[k], element)
+    return Number(element, 0, high)
 
 
 def at_least(queue: Queue, count: int) -> Term:
-    """Whether there are so many elements or more."""
+    """Return the condition that the queue has at least ``count`` elements."""
     if count <= 0:
         return z3.BoolVal(True)
     return queue.used[count - 1] if count <= queue.capacity else z3.BoolVal(False)

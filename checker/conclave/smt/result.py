@@ -1,4 +1,4 @@
-"""What a symbolic engine concludes about one property, with its evidence."""
+"""The result of a symbolic engine for one property."""
 
 from __future__ import annotations
 
@@ -14,20 +14,19 @@ from conclave.smt.numbers import Term
 
 @dataclass(frozen=True)
 class SymbolicResult:
-    """The answer of a symbolic engine.
+    """An outcome with its evidence.
 
-    reason: in a sentence, how it was proved, why it is wrong, or what stopped the engine.
-    depth: up to how many steps every run has been searched for a violation, or None if the engine does not search.
-    initial, steps: for a violation or a model error a run to it; for a model error the last step may be the fault.
-    loop_start: where the run is a lasso, the number of steps before its loop.
-    is_shortest: whether no run to a violation has fewer steps.
-    invariant: where the property is proved by one, an inductive invariant: conditions over the encoding's ``now`` that,
-        together with the property and type-correctness, hold at first and are kept by every step (the property alone
-        may do: an empty list). None where the proof is not of this form.
-    listed: how many states were listed without Z3, on which the answer rests; 0 where Z3 alone gave it.
-    interrupted: whether somebody stopped the engine.
-    method: which of several methods of the engine has found the run, in words.
-    is_lowered: whether the run was found with growing counters, and then translated to the model as it was given.
+    reason: a sentence on how the property was proved, why it fails, or what stopped the engine.
+    depth: the number of steps up to which all runs were searched; None if the engine does not search.
+    initial, steps: the run to a violation or model error. The last step may be the one that fails.
+    loop_start: the length of the prefix, if the run is a lasso.
+    is_shortest: whether no counterexample has fewer steps.
+    invariant: conditions over the encoding's ``now`` that are inductive together with the property and type
+        correctness. Empty if no strengthening is needed; None if the proof has another form.
+    listed: the number of enumerated states that the result relies on; 0 if the solver alone found it.
+    interrupted: whether the user stopped the engine.
+    method: the name of the method that found the run.
+    is_normalized: whether the run was found with growing counters, then translated back to the given model.
     """
 
     outcome: Outcome
@@ -44,23 +43,23 @@ class SymbolicResult:
     is_lowered: bool = False
 
     def by(self, method: str) -> SymbolicResult:
-        """The same, as the answer of a method. The reason of a proof names it."""
+        """Attribute the result to ``method``. For a proof, the method becomes part of the reason."""
         if self.outcome is Outcome.HOLDS:
             return replace(self, reason=f"by {method}; {self.reason}")
         return replace(self, method=method)
 
 
-def run_to(encoding: Encoding, mistake: Mistake, clean: int, is_shortest: bool = False) -> SymbolicResult:
-    """The answer that a run to something wrong is. clean: up to how many steps all runs have been searched, or -1."""
-    outcome, reason = SAID[mistake.what]
-    states = mistake.cells[: len(mistake.instances)]
-    steps = tuple(encoding.step(k, cells) for k, cells in zip(mistake.instances, states, strict=True))
-    initial = encoding.system.decode(mistake.cells[0])
+def run_to(encoding: Encoding, failure: Mistake, safe_depth: int, is_shortest: bool = False) -> SymbolicResult:
+    """Convert a failing run to a result. ``safe_depth`` is the depth known to be free of failures, or -1."""
+    outcome, reason = SAID[failure.what]
+    states = failure.cells[: len(failure.instances)]
+    steps = tuple(encoding.step(k, cells) for k, cells in zip(failure.instances, states, strict=True))
+    initial = encoding.system.decode(failure.cells[0])
     return SymbolicResult(
         outcome,
         reason,
-        clean if clean >= 0 else None,
+        safe_depth if safe_depth >= 0 else None,
         initial,
         steps,
-        is_shortest=is_shortest or len(mistake.cells) <= clean + 2,
+        is_shortest=is_shortest or len(failure.cells) <= safe_depth + 2,
     )

@@ -1,17 +1,16 @@
-"""All runs as rounds: in a round each rule instance may step once, one after the other in a fixed order.
+"""Unrolls a system in rounds. In each round, every rule instance may step once, in a fixed order.
 
-Every run is made of such rounds, since a round may be a single step; and far fewer rounds are needed than steps. Of
-all runs that differ only in the order of steps that do not touch each other, those are kept in which each step is
-taken in the earliest round possible: a step is refused where it was enabled in the round before, at its turn, and
-nothing taken since then reads or writes what it writes, or writes what it reads. (Such a step may as well be moved
-there. This leads to the same state, keeps the number of steps, and cannot be done forever; so each run has a kept one,
-with no more rounds.)
+Every run can be split into rounds, and usually needs far fewer rounds than steps. Among runs that differ only in the
+order of independent steps, we keep those that take each step in the earliest possible round: a step is forbidden if it
+was enabled at its slot in the previous round and no dependent step was taken since. Such a step can be moved there,
+which preserves the final state and the number of steps. Moving terminates, so every run has an equivalent that is kept
+and has no more rounds.
 
-In long runs, a bit of a state that no run has changed so far is a constant of the next round, which makes the circuit a
-good deal smaller. The solver is asked for each round whether that is still so.
+In a kept run, only trailing rounds are empty, since the step after an empty round could be moved into it. Hence, once
+no run has another round, all reachable states are covered and all runs are finite.
 
-In a kept run no round is empty but the last ones: after an empty round, the first step of the next one could have been
-taken in it. So once no round can follow, all reachable states have been seen, and no run is endless.
+In deep unrollings, state bits that no run has changed so far become constants in the next round, which shrinks the
+circuit considerably. The solver rechecks these bits in every round.
 """
 
 from __future__ import annotations
@@ -29,14 +28,14 @@ from conclave.smt.sat import HARD, Clauses, SatSolver
 from conclave.smt.system_circuit import SystemCircuit
 
 LONG = 4
-"""From so many rounds on, constants are looked for: until then, that takes longer than it saves."""
+"""In earlier rounds, detecting constant bits costs more than it saves."""
 MOST_BITS = 300
-"""They are not in larger states, for the same reason."""
+"""In larger states, detecting constant bits costs more than it saves."""
 
 
 @dataclass(frozen=True)
 class _Round:
-    """For each move that it is enabled at its turn, and that it is taken; the state afterwards."""
+    """The literals of one round: whether each step is enabled at its slot and is taken, and the resulting state."""
 
     enabled: Sequence[Literal]
     taken: Sequence[Literal]
@@ -45,9 +44,9 @@ class _Round:
 
 
 class Rounds:
-    """The runs of a system of up to ``len`` rounds, in one solver.
+    """All runs of up to ``len(self)`` rounds, in one incremental solver.
 
-    is_over: whether no run has one round more, so that these are all.
+    is_complete: whether no run has another round.
     """
 
     def __init__(self, system: SystemCircuit, solver: SatSolver) -> None:
@@ -64,7 +63,7 @@ class Rounds:
 
     @property
     def size(self) -> int:
-        """How many gates describe the runs."""
+        """The number of gates."""
         return len(self.circuit)
 
     def _initial_state(self) -> list[Literal]:
@@ -72,104 +71,97 @@ class Rounds:
         if count_initial(encoding.system.model) == 1:
             return self.system.bits_of(next(encoding.system.initial_states()))
         state = [self.circuit.input() for _ in range(self.system.bits)]
-        part = self.system.part(encoding.initial, encoding.well_typed)
-        for literal in self.system.at(part, state, self.circuit):
+        cone = self.system.part(encoding.initial, encoding.well_typed)
+        for literal in self.system.at(cone, state, self.circuit):
             self.clauses.demand(literal)
         return state
 
-    # What is asked of the last states.
-
-    def at_end(self, part: Part) -> list[Literal]:
-        """What holds in the state after the last round."""
-        return self.system.at(part, self._rounds[-1].state if self._rounds else self._initial, self.circuit)
+    def at_end(self, cone: Part) -> list[Literal]:
+        """Instantiate ``cone`` in the state after the last round."""
+        return self.system.at(cone, self._rounds[-1].state if self._rounds else self._initial, self.circuit)
 
     @property
     def last_is_used(self) -> list[Literal]:
-        """That some step is taken in the last round, so that no fewer rounds lead to the same state."""
+        """Assumptions that the last round takes a step, which excludes runs with fewer rounds."""
         return [self._rounds[-1].any_taken] if self._rounds else []
 
     def taken_in(self, number: int) -> Sequence[Literal]:
-        """For each move, that it is taken in a round."""
+        """Return, for each step, the literal for taking it in round ``number``."""
         return self._rounds[number].taken
-
-    # One round more.
 
     @cached_property
     def _ordered(self) -> list[list[int]]:
-        """For each move those that may not be exchanged with it, itself included."""
         return ordered_pairs(self.system)
 
     def extend(self) -> bool:
-        """One round more, if any run has one; returns whether. Raises ``GaveUp``."""
+        """Add a round if any run has one, and return whether it did. May raise ``GaveUp``."""
         if self.is_over:
             return False
-        before = self._rounds[-1] if self._rounds else None
-        state = list(before.state if before else self._initial)
-        moves = self.system.moves
-        enabled = [FALSE] * len(moves)
-        taken = [FALSE] * len(moves)
+        previous = self._rounds[-1] if self._rounds else None
+        state = list(previous.state if previous else self._initial)
+        steps = self.system.moves
+        enabled = [FALSE] * len(steps)
+        taken = [FALSE] * len(steps)
         circuit = self.circuit
-        for j, move in enumerate(moves):
+        for j, step in enumerate(steps):
             keep_going()
-            able, *after = self.system.at(move.part, state, circuit)
-            goes = able
-            if goes != FALSE:
-                goes = circuit.both(able, circuit.input())
-            if before is not None and goes != FALSE and before.enabled[j] != FALSE:
-                since = [(before.taken if k >= j else taken)[k] for k in self._ordered[j]]
-                is_late = circuit.both(before.enabled[j], circuit.any_of(since) ^ 1)
-                goes = circuit.both(goes, is_late ^ 1)
-            enabled[j] = able
-            taken[j] = goes
-            if goes != FALSE:
-                for bit, value in zip(move.writes, after, strict=True):
-                    state[bit] = circuit.choose(goes, value, state[bit])
+            is_enabled, *after = self.system.at(step.part, state, circuit)
+            fires = is_enabled
+            if fires != FALSE:
+                fires = circuit.both(is_enabled, circuit.input())
+            if previous is not None and fires != FALSE and previous.enabled[j] != FALSE:
+                since = [(previous.taken if k >= j else taken)[k] for k in self._ordered[j]]
+                is_late = circuit.both(previous.enabled[j], circuit.any_of(since) ^ 1)
+                fires = circuit.both(fires, is_late ^ 1)
+            enabled[j] = is_enabled
+            taken[j] = fires
+            if fires != FALSE:
+                for bit, value in zip(step.writes, after, strict=True):
+                    state[bit] = circuit.choose(fires, value, state[bit])
         any_taken = circuit.any_of(taken)
         if not self.clauses.holds(any_taken):
             self.is_over = True
             return False
-        if before is not None:
-            self.clauses.demand(any_taken ^ 1, before.any_taken)
+        if previous is not None:
+            self.clauses.demand(any_taken ^ 1, previous.any_taken)
         if len(self) + 1 >= LONG and self.system.bits <= MOST_BITS:
             state = self._with_constants(state)
         self._rounds.append(_Round(enabled, taken, state, any_taken))
         return True
 
     def _with_constants(self, state: Sequence[Literal]) -> list[Literal]:
-        """The state after the last round, with a constant for each bit that has been the same in all states so far."""
+        """Replace each bit of ``state`` that no run has changed so far by its initial value."""
         solver, circuit, unchanged = self.clauses.solver, self.circuit, self._unchanged
-        kept, solver.most = solver.most, min(solver.most, HARD)
+        saved_limit, solver.most = solver.most, min(solver.most, HARD)
         try:
             while True:
                 changed = circuit.any_of(state[bit] ^ value for bit, value in unchanged.items())
                 if not self.clauses.holds(changed):
                     self.clauses.demand(changed ^ 1)
                     break
-                true = self._values()
-                for reached in (state, *(one.state for one in self._rounds)):
-                    for bit in [bit for bit, value in unchanged.items() if _is_true(true, reached[bit] ^ value)]:
+                values = self._values()
+                for reached in (state, *(past.state for past in self._rounds)):
+                    for bit in [bit for bit, value in unchanged.items() if _is_true(values, reached[bit] ^ value)]:
                         del unchanged[bit]
         except TooHard:
             unchanged.clear()
         finally:
-            solver.most = kept
+            solver.most = saved_limit
         return [unchanged.get(bit, literal) for bit, literal in enumerate(state)]
 
-    # Reading a run.
-
     def run(self) -> tuple[CellState, list[int]]:
-        """The run where the last question has been answered with yes: its initial state, and the instances taken."""
-        value = self._values()
+        """Return the initial state and the instances taken in the solver's last model."""
+        values = self._values()
         taken = [
             self.system.moves[k].instance
-            for one in self._rounds
-            for k, literal in enumerate(one.taken)
-            if _is_true(value, literal)
+            for round_ in self._rounds
+            for k, literal in enumerate(round_.taken)
+            if _is_true(values, literal)
         ]
-        return self.system.cells([int(_is_true(value, bit)) for bit in self._initial]), taken
+        return self.system.cells([int(_is_true(values, bit)) for bit in self._initial]), taken
 
     def _values(self) -> list[int]:
-        """The value of each gate where the last question has been answered with yes."""
+        """Return the value of each gate in the solver's last model."""
         circuit = self.circuit
         return circuit.evaluate(self.clauses.values(2 * k for k in range(1, len(circuit)) if k not in circuit.gates))
 

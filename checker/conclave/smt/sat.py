@@ -1,6 +1,6 @@
-"""Solvers for propositional logic, Z3 or CaDiCaL where it is installed, and circuits put to them.
+"""Incremental SAT solvers (CaDiCaL if installed, otherwise Z3), and the Tseitin encoding of circuits.
 
-Clauses are lists of whole numbers other than 0, as in the DIMACS format: variable 3 is ``3``, or ``-3`` negated.
+Clauses are lists of non-zero integers, as in DIMACS: ``3`` is a variable, and ``-3`` its negation.
 """
 
 from __future__ import annotations
@@ -21,13 +21,14 @@ from conclave.smt.limits import NO_LIMIT, Limits, TooHard
 from conclave.smt.solvers import stoppable
 
 HARD = 20_000
-"""A question that leads to so many conflicts is hard."""
+"""A query that needs this many conflicts counts as hard."""
 
 
 class SatSolver(ABC):
-    """An incremental solver. limits: those of the present question, which may be replaced by others.
+    """An incremental SAT solver.
 
-    most: a question that leads to more conflicts is given up: ``TooHard`` is raised.
+    limits: the limits of the current query; callers may replace them.
+    max_conflicts: a query that needs more raises ``ConflictLimitReached``.
     """
 
     limits: Limits
@@ -35,22 +36,22 @@ class SatSolver(ABC):
 
     @abstractmethod
     def add(self, clause: Sequence[int]) -> None:
-        """Demand a clause."""
+        """Add a clause."""
 
     @abstractmethod
     def holds(self, assumptions: Sequence[int]) -> bool:
-        """Whether all clauses and assumptions may be true together. Raises ``GaveUp`` if the solver does not tell."""
+        """Return whether the clauses are satisfiable under ``assumptions``. Raise ``GaveUp`` if that is unknown."""
 
     @abstractmethod
     def value(self, variable: int) -> bool:
-        """What a variable is where the last question has been answered with yes."""
+        """Return the value of ``variable`` in the last model."""
 
     def close(self) -> None:  # noqa: B027
-        """Free what Python's garbage collector would free too late."""
+        """Free native memory without waiting for the garbage collector."""
 
 
 class Z3Solver(SatSolver):
-    """Z3's own solver. Clauses are handed over through its C interface, without a Python object for each."""
+    """Z3's SAT solver. Clauses go through the C API, which avoids a Python object for each."""
 
     def __init__(self, limits: Limits) -> None:
         self.limits = limits
@@ -62,45 +63,45 @@ class Z3Solver(SatSolver):
         self._model: Any = None
 
     def _literal(self, literal: int) -> Any:
-        found = self._literals.get(literal)
-        if found is None:
+        ast = self._literals.get(literal)
+        if ast is None:
             number = abs(literal)
             term = z3.Bool(f"v{number}")
             self._terms[number], self._terms[-number] = term, z3.Not(term)
             self._literals[number], self._literals[-number] = term.as_ast(), self._terms[-number].as_ast()
-            found = self._literals[literal]
-        return found
+            ast = self._literals[literal]
+        return ast
 
     def add(self, clause: Sequence[int]) -> None:
         count = len(clause)
         array = self._arrays[count] if count < len(self._arrays) else z3.Ast * count
-        parts = array(*map(self._literal, clause))
-        whole = parts[0] if count == 1 else z3core.Z3_mk_or(self._context, count, parts)
-        z3core.Z3_solver_assert(self._context, self._solver.solver, whole)
+        literals = array(*map(self._literal, clause))
+        disjunction = literals[0] if count == 1 else z3core.Z3_mk_or(self._context, count, literals)
+        z3core.Z3_solver_assert(self._context, self._solver.solver, disjunction)
 
     def holds(self, assumptions: Sequence[int]) -> bool:
         for literal in assumptions:
             self._literal(literal)
         self._solver.set("max_conflicts", self.most)
-        found = self.limits.holds(self._solver, *(self._terms[literal] for literal in assumptions))
-        self._model = self._solver.model() if found else None
-        return found
+        is_sat = self.limits.holds(self._solver, *(self._terms[literal] for literal in assumptions))
+        self._model = self._solver.model() if is_sat else None
+        return is_sat
 
     def value(self, variable: int) -> bool:
         return bool(z3.is_true(self._model.eval(self._terms[variable])))
 
 
 CONFLICTS = 10_000
-"""After so many conflicts CaDiCaL returns, and is asked again."""
+"""CaDiCaL returns after this many conflicts, and is then resumed."""
 QUICK_CONFLICTS, QUICK_CLAUSES = 3_000, 200_000
-"""With no more than these, CaDiCaL returns within half a second."""
+"""Within these limits, CaDiCaL returns in half a second."""
 
 
 class CadicalSolver(SatSolver):
-    """CaDiCaL, which cannot be interrupted: once a question may take long, it moves to a process that can be killed."""
+    """CaDiCaL. It cannot be interrupted, so it moves to a killable child process once a query may take long."""
 
     may_move: ClassVar[bool] = True
-    """False in a process that is itself killed when it is late."""
+    """False in a process that is itself killed at the deadline."""
 
     def __init__(self, limits: Limits) -> None:
         self.limits = limits
@@ -121,24 +122,24 @@ class CadicalSolver(SatSolver):
                     raise TooHard("a question has become hard")
                 is_slow = spent > 0 or len(self._clauses) > QUICK_CLAUSES
                 conflicts = min(CONFLICTS if is_slow else QUICK_CONFLICTS, self.most - spent)
-                answer, self._model = self._solve(assumptions, conflicts, is_slow)
-                if answer is not None:
-                    return answer
+                result, self._model = self._solve(assumptions, conflicts, is_slow)
+                if result is not None:
+                    return result
                 spent += conflicts
 
     def _solve(self, assumptions: Sequence[int], conflicts: int, is_slow: bool) -> tuple[bool | None, list[int]]:
-        is_here = isinstance(self._solver, Cadical)
-        if (is_here and is_slow and self.may_move) or not self._solver.close.alive:
+        is_local = isinstance(self._solver, Cadical)
+        if (is_local and is_slow and self.may_move) or not self._solver.close.alive:
             self.close()
             memory = self.limits.memory
             self._solver, self._added = Apart(Cadical, None if memory is None else memory << 20), 0
         solver, new = self._solver, self._clauses[self._added :]
         if isinstance(solver, Apart):
-            found: tuple[bool | None, list[int]] = solver.call("solve", new, assumptions, conflicts)
+            result: tuple[bool | None, list[int]] = solver.call("solve", new, assumptions, conflicts)
         else:
-            found = stoppable(lambda: solver.solve(new, assumptions, conflicts), stop=lambda: None)
+            result = stoppable(lambda: solver.solve(new, assumptions, conflicts), stop=lambda: None)
         self._added = len(self._clauses)
-        return found
+        return result
 
     def close(self) -> None:
         self._solver.close()
@@ -148,14 +149,14 @@ class CadicalSolver(SatSolver):
 
 
 def sat_solver(limits: Limits) -> SatSolver:
-    """CaDiCaL where it is installed (``pip install python-sat``), otherwise Z3."""
+    """Create CaDiCaL if it is installed (``pip install python-sat``), and otherwise Z3."""
     return CadicalSolver(limits) if find_spec("pysat") is not None else Z3Solver(limits)
 
 
 class Clauses:
-    """The gates of a circuit in a solver, as far as questions have needed them.
+    """Encodes the gates of a circuit in a solver, lazily, as queries need them.
 
-    Each gate is a variable, defined by three clauses (G. Tseitin, *On the Complexity of Derivation in Propositional
+    Each gate is a variable defined by three clauses (G. Tseitin, *On the Complexity of Derivation in Propositional
     Calculus*, 1968).
     """
 
@@ -166,36 +167,35 @@ class Clauses:
         solver.add([-1])  # gate 0 is false; variables begin at 1
 
     def demand(self, *literals: Literal) -> None:
-        """Demand that one of some literals is true."""
         if TRUE not in literals:
             self.solver.add([self._variable(literal) for literal in literals if literal != FALSE])
 
     def holds(self, *literals: Literal) -> bool:
-        """Whether all of some literals may be true together. Raises ``GaveUp`` where the solver does not tell."""
+        """Return whether all ``literals`` can be true together. Raise ``GaveUp`` if that is unknown."""
         if FALSE in literals:
             return False
         return self.solver.holds([self._variable(literal) for literal in literals if literal != TRUE])
 
     def values(self, inputs: Iterable[Literal]) -> dict[int, bool]:
-        """By number, what inputs are where the last question has been answered with yes."""
-        known = self._known
-        return {one >> 1: one >> 1 in known and self.solver.value((one >> 1) + 1) for one in inputs}
+        """Return the value of each input in the last model, by gate number."""
+        encoded = self._known
+        return {lit >> 1: lit >> 1 in encoded and self.solver.value((lit >> 1) + 1) for lit in inputs}
 
     def _variable(self, literal: Literal) -> int:
-        """The literal of the solver, all that it depends on being defined there."""
-        waiting, known, gates, add = [literal >> 1], self._known, self.circuit.gates, self.solver.add
-        while waiting:
-            number = waiting.pop()
-            if number in known:
+        """Encode the cone of ``literal``, and return its DIMACS literal."""
+        stack, encoded, gates, add = [literal >> 1], self._known, self.circuit.gates, self.solver.add
+        while stack:
+            number = stack.pop()
+            if number in encoded:
                 continue
-            known.add(number)
+            encoded.add(number)
             if number in gates:
                 a, b = gates[number]
-                me, x, y = number + 1, _signed(a), _signed(b)
-                add([-me, x])
-                add([-me, y])
-                add([me, -x, -y])
-                waiting += (a >> 1, b >> 1)
+                out, x, y = number + 1, _signed(a), _signed(b)
+                add([-out, x])
+                add([-out, y])
+                add([out, -x, -y])
+                stack += (a >> 1, b >> 1)
         return _signed(literal)
 
 

@@ -1,4 +1,4 @@
-"""The SMT-LIB 2 script of a certificate, whichever engine found the proof: written, read, and run by cvc5."""
+"""The SMT-LIB 2 script of a certificate from any engine: writing it, parsing it, and checking it with cvc5."""
 
 from __future__ import annotations
 
@@ -31,12 +31,11 @@ class Obligation:
 
     @property
     def assertions(self) -> list[str]:
-        """The commands that assert the formulas."""
         return [f"(assert {part})" for part in self.parts]
 
 
 def echoed(name: str) -> str:
-    """The name of an obligation as a script has it: a double quote would end the string."""
+    """Return ``name`` as it appears in an ``echo`` command, whose string cannot contain a double quote."""
     return name.replace('"', "'")
 
 
@@ -48,7 +47,7 @@ class ProofScript:
     obligations: Sequence[Obligation]
 
     def text(self, header: Sequence[str] = ()) -> str:
-        """The script after the comments in ``header``. A solver must answer ``unsat`` to each obligation."""
+        """Format the script after the comments in ``header``. A solver must answer ``unsat`` to each obligation."""
         lines = [*header, *self.preamble]
         for obligation in self.obligations:
             lines += ["(push 1)", f'(echo "{echoed(obligation.name)}")', *obligation.assertions]
@@ -57,7 +56,7 @@ class ProofScript:
 
     @staticmethod
     def read(text: str) -> ProofScript:
-        """The script in a text. Raises ``NotSmtLib`` if an assertion belongs to no question."""
+        """Parse a script. Raise ``NotSmtLib`` if an assertion has no ``check-sat``."""
         preamble, obligations, parts, name = list[str](), list[Obligation](), list[str](), ""
         for keyword, command in commands(text):
             if keyword.startswith(("set-logic", "declare-", "define-")):
@@ -76,9 +75,9 @@ class ProofScript:
         return ProofScript(preamble, obligations)
 
     def check_with_cvc5(self, deadline: Deadline, options: Sequence[tuple[str, str]] = BIT_BLASTING) -> str:
-        """Run cvc5, if it is installed, on obligations that Z3 has proved. Returns which solvers proved how many.
+        """Recheck with cvc5, if installed, the obligations that Z3 has proved. Return a summary for the user.
 
-        Raises ``Refused`` if cvc5 answers anything but ``unsat``, and ``Undecided`` if it does not finish.
+        Raise ``Refused`` if cvc5 answers anything but ``unsat``, and ``Undecided`` if it does not finish.
         """
         proved = f"{len(self.obligations)} obligations proved by Z3"
         if find_spec("cvc5") is None:
@@ -87,11 +86,11 @@ class ProofScript:
         try:
             with within(deadline):
                 for obligation in self.obligations:
-                    question = "\n".join([*self.preamble, *obligation.assertions, "(check-sat)"])
-                    if (answer := cvc5.call("answer", question, options)) != "unsat":
-                        raise Refused(f"cvc5 answers {answer}")
-        except GaveUp as problem:
-            raise Undecided(f"cvc5 did not decide all obligations: {problem}") from None
+                    query = "\n".join([*self.preamble, *obligation.assertions, "(check-sat)"])
+                    if (output := cvc5.call("answer", query, options)) != "unsat":
+                        raise Refused(f"cvc5 answers {output}")
+        except GaveUp as error:
+            raise Undecided(f"cvc5 did not decide all obligations: {error}") from None
         finally:
             cvc5.close()
         return f"{proved} and cvc5"
@@ -99,7 +98,7 @@ class ProofScript:
 
 @dataclass(frozen=True)
 class CertificateCheck:
-    """Whether a certificate is accepted, and in a sentence why or why not."""
+    """Whether a certificate is accepted, with the reason."""
 
     accepted: bool
     reason: str
@@ -114,7 +113,7 @@ class Undecided(Refused):
 
 
 def certificate_check(verify: Callable[P, str]) -> Callable[P, CertificateCheck]:
-    """Decorates a function that returns why a certificate is accepted, and raises if it is not."""
+    """Wrap a verifier that returns a summary or raises, so that it returns a ``CertificateCheck``."""
 
     @wraps(verify)
     def check(*arguments: P.args, **keywords: P.kwargs) -> CertificateCheck:
@@ -122,9 +121,9 @@ def certificate_check(verify: Callable[P, str]) -> Callable[P, CertificateCheck]
             return CertificateCheck(True, verify(*arguments, **keywords))
         except Refused as refusal:
             return CertificateCheck(False, str(refusal))
-        except (NotSmtLib, z3.Z3Exception) as problem:
-            return CertificateCheck(False, f"the certificate cannot be read: {problem}")
-        except GaveUp as problem:
-            return CertificateCheck(False, f"Z3 did not decide all obligations: {problem}")
+        except (NotSmtLib, z3.Z3Exception) as error:
+            return CertificateCheck(False, f"the certificate cannot be read: {error}")
+        except GaveUp as error:
+            return CertificateCheck(False, f"Z3 did not decide all obligations: {error}")
 
     return check

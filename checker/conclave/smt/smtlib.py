@@ -1,4 +1,4 @@
-"""SMT-LIB 2 as text: just enough of its grammar to take a script apart into commands."""
+"""A minimal SMT-LIB 2 lexer that splits scripts into commands, and helpers that format symbols and terms."""
 
 from __future__ import annotations
 
@@ -14,16 +14,16 @@ _SHARED = re.compile(r"(?<=[( ])[$?]x\d+(?=[ )])")
 
 
 class NotSmtLib(Exception):
-    """A text is no SMT-LIB script; the message says why."""
+    """A text is not a valid SMT-LIB script. The message gives the reason."""
 
 
 def commands(text: str) -> Iterator[tuple[str, str]]:
-    """The commands of a script, each as its name and its whole text. Raises ``NotSmtLib``."""
-    at = depth = start = 0
-    while at < len(text):
-        match = _TOKEN.match(text, at)
+    """Yield the keyword and the full text of each command. May raise ``NotSmtLib``."""
+    position = depth = start = 0
+    while position < len(text):
+        match = _TOKEN.match(text, position)
         if match is None:
-            raise NotSmtLib(f"cannot read {text[at : at + 20]!r}")
+            raise NotSmtLib(f"cannot read {text[position : position + 20]!r}")
         token = match.group()
         end = match.end()
         if depth == 0 and token != "(" and token != ")" and not token.isspace() and not token.startswith(";"):
@@ -35,36 +35,36 @@ def commands(text: str) -> Iterator[tuple[str, str]]:
             end = close + 1
         elif token == "(":
             if depth == 0:
-                start = at
+                start = position
             depth += 1
         elif token == ")":
             depth -= 1
             if depth < 0:
                 raise NotSmtLib(") without (")
             if depth == 0:
-                whole = text[start:end]
-                yield _name(whole), whole
-        at = end
+                command = text[start:end]
+                yield _name(command), command
+        position = end
     if depth:
         raise NotSmtLib("( is never closed")
 
 
 def words(command: str) -> list[str]:
-    """What a command consists of: spaces, line ends and comments matter only between bars and in quotes."""
-    found, at = [], 0
-    while at < len(command):
-        match = _TOKEN.match(command, at)
+    """Split a command into tokens, dropping whitespace and comments outside of quoted symbols and strings."""
+    tokens, position = [], 0
+    while position < len(command):
+        match = _TOKEN.match(command, position)
         if match is None:
-            raise NotSmtLib(f"cannot read {command[at : at + 20]!r}")
-        token, at = match.group(), match.end()
+            raise NotSmtLib(f"cannot read {command[position : position + 20]!r}")
+        token, position = match.group(), match.end()
         if token in ("|", '"'):
-            close = command.find(token, at)
+            close = command.find(token, position)
             if close < 0:
                 raise NotSmtLib(f"{token} is never closed")
-            token, at = token + command[at : close + 1], close + 1
+            token, position = token + command[position : close + 1], close + 1
         if not token.isspace() and not token.startswith(";"):
-            found.append(token)
-    return found
+            tokens.append(token)
+    return tokens
 
 
 def _name(command: str) -> str:
@@ -75,7 +75,7 @@ def _name(command: str) -> str:
 
 
 def defined_name(command: str) -> str:
-    """What a ``define-fun`` defines, without bars."""
+    """Return the name that a ``define-fun`` defines, without bars."""
     match = re.match(r"\(\s*define-fun\s+(\|[^|]*\||[^\s()|;\"]+)", command)
     if match is None:
         raise NotSmtLib(f"a definition without a name: {command[:30]}")
@@ -83,21 +83,20 @@ def defined_name(command: str) -> str:
 
 
 def symbol(name: str) -> str:
-    """A name as a symbol: between bars unless it is a simple one."""
+    """Format ``name`` as a symbol, quoted with bars if necessary."""
     if re.fullmatch(r"[A-Za-z_][A-Za-z0-9_.-]*", name):
         return name
     return "|" + name.replace("|", "/").replace("\\", "/") + "|"
 
 
 def sort_of(term: Term) -> str:
-    """The sort of a Boolean or bit-vector constant."""
     return str(term.sort().sexpr())
 
 
 def text_of(formula: Term) -> str:
-    """A large formula as text. ``sexpr`` lays it out for people, which takes thirty times as long."""
+    """Format a large formula. This is thirty times faster than ``sexpr``, which pretty-prints."""
     script = z3.Z3_benchmark_to_smtlib_string(formula.ctx.ref(), "", "", "", "", 0, None, formula.as_ast())
     asserted = str(script).partition("\n(assert")[2].rpartition("(check-sat)")[0].strip()
-    names: dict[str, str] = {}  # Z3 numbers shared terms by all that it has ever made
-    text = _SHARED.sub(lambda found: names.setdefault(found[0], f"a!{len(names)}"), asserted.removesuffix(")"))
-    return text or "true"  # of "true", nothing is asserted
+    names: dict[str, str] = {}  # Z3's names for shared terms depend on its history
+    text = _SHARED.sub(lambda match: names.setdefault(match[0], f"a!{len(names)}"), asserted.removesuffix(")"))
+    return text or "true"  # Z3 omits the assertion of "true"

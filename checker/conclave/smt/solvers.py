@@ -1,10 +1,10 @@
-"""The home of solvers: who may use Z3, in which context, and how a solver at work is stopped.
+"""Thread safety, memory limits and interruption for Z3.
 
-All work with Z3 terms happens in a ``session``, and each question goes through ``check`` or ``stoppable``.
-A context of Z3 is for one thread at a time, so sessions take turns.
-Python answers signals only between its own instructions, so another thread
-asks the question while the caller watches deadlines and Ctrl-C. Z3's own handler of Ctrl-C is off: it forgets a signal
-that comes between two questions.
+A Z3 context is not thread-safe, so all work with terms happens in a ``session``, which holds a lock.
+
+Every query goes through ``check`` or ``stoppable``. Python handles signals only between bytecodes, so the query runs in
+a worker thread while the caller watches deadlines and Ctrl-C. Z3's own Ctrl-C handler is disabled, because it loses a
+signal that arrives between two queries.
 """
 
 from __future__ import annotations
@@ -28,12 +28,12 @@ T = TypeVar("T")
 _turns = Turns()
 _in_session = ContextVar("in_session", default=False)
 _limited: ContextVar[list[Any] | None] = ContextVar("limited", default=None)
-"""Under a memory limit: the contexts that are to outlive it."""
+"""The contexts created under the current memory limit, which must not be freed until it is lifted."""
 
 
 @contextmanager
 def session() -> Iterator[None]:
-    """While the block runs, no other thread uses Z3 through Conclave. Sessions may be nested."""
+    """Hold exclusive access to Z3 for the duration of the block. Sessions may be nested."""
     if _in_session.get():
         yield
         return
@@ -47,7 +47,7 @@ def session() -> Iterator[None]:
 
 
 def solver_threads(count: int) -> ThreadPoolExecutor:
-    """So many threads for Z3. They stay: its count of its memory loses what a thread has taken last when that ends."""
+    """Return a persistent thread pool. Z3's memory accounting loses a thread's last allocations when it exits."""
     return _threads(count, os.getpid())
 
 
@@ -57,12 +57,12 @@ def _threads(count: int, process: int) -> ThreadPoolExecutor:
 
 
 def new_context() -> Any:
-    """A context whose answers do not depend on what was asked in others."""
-    kept = _limited.get()
-    with memory_limit(None):  # Z3 crashes if memory ends while it makes or frees a context
+    """Create a Z3 context, whose results are independent of queries in other contexts."""
+    pinned = _limited.get()
+    with memory_limit(None):  # Z3 crashes if memory runs out while it creates or frees a context
         context = _freed_safely(z3.Context())
-    if kept is not None:
-        kept.append(context)
+    if pinned is not None:
+        pinned.append(context)
     return context
 
 
@@ -72,36 +72,36 @@ def _main_context() -> Any:
 
 
 def _freed_safely(context: Any) -> Any:
-    """Python's garbage collector frees terms in whichever thread it runs, even while a solver is at work."""
+    """Let the garbage collector free terms from any thread, even while a solver is running."""
     z3.Z3_enable_concurrent_dec_ref(context.ref())
     return context
 
 
 @contextmanager
 def memory_limit(megabytes: int | None) -> Iterator[None]:
-    """A session in which Z3 may not hold more memory than so much (None: any), whatever it does."""
+    """Open a session in which Z3's total memory is limited to ``megabytes`` (None for no limit)."""
     with session():
-        before, contexts = z3.get_param("memory_max_size"), list[Any]()
+        previous, contexts = z3.get_param("memory_max_size"), list[Any]()
         token = _limited.set(contexts if megabytes else None)
         z3.set_param("memory_max_size", megabytes or 0)
         try:
             yield
         finally:
-            z3.set_param("memory_max_size", before)
+            z3.set_param("memory_max_size", previous)
             _limited.reset(token)
 
 
 def check(solver: Any, *assumptions: Any) -> Any:
-    """``solver.check(*assumptions)``: sat, unsat, or unknown if the solver has reached a limit of its own.
+    """Run ``solver.check(*assumptions)`` interruptibly. The result is unknown if the solver hits a limit of its own.
 
-    Raises ``GaveUp`` as soon as a deadline in force has passed, ``Interrupted`` or ``KeyboardInterrupt`` at Ctrl-C.
+    Raise ``GaveUp`` when a deadline passes, and ``Interrupted`` or ``KeyboardInterrupt`` on Ctrl-C.
     """
     solver.set("ctrl_c", False)
     return stoppable(lambda: solver.check(*assumptions), solver.interrupt)
 
 
 def stoppable(work: Callable[[], T], stop: Callable[[], object]) -> T:
-    """What a long call of a solver returns; ``stop`` makes it return early. Raises as ``check`` does."""
+    """Run a long solver call in the worker thread. ``stop`` makes it return early. Exceptions are as for ``check``."""
     keep_going()
     with session():
         return result_of(solver_threads(1).submit(work), stop)

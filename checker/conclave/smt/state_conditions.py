@@ -1,7 +1,7 @@
-"""What makes values a state, and an initial one, as conditions.
+"""The type invariant and the initial condition, as Z3 terms.
 
-A state is type-correct: every scalar is within its bounds, every queue, bag and empty optional in its canonical form.
-Of initial states nothing is enumerated but the values that a model lists one by one.
+In a well-typed state, every scalar is within its bounds, and every queue, bag and empty optional is in canonical form.
+Initial states are described symbolically, except for the values that a model lists explicitly.
 """
 
 from __future__ import annotations
@@ -27,37 +27,46 @@ from conclave.smt.variables import StateVector
 
 
 def well_typed(state: StateVector) -> list[Term]:
-    """What a state must satisfy to be type-correct, as a list of conditions."""
+    """Return the conjuncts of the type invariant."""
     return [term for term in (simplified(part) for part in _parts(state.system, state)) if not z3.is_true(term)]
 
 
 def _parts(system: TransitionSystem, state: StateVector) -> list[Term]:
     cells = state.complete
-    return [part for of, numbers_ in system.places.values() for part in typed(of, [cells[n] for n in numbers_])]
+    return [
+        part
+        for value_type, numbers_ in system.places.values()
+        for part in typed(value_type, [cells[n] for n in numbers_])
+    ]
 
 
-def typed(of: Type, leaves: Sequence[Translated]) -> list[Term]:
-    """What must hold for the leaves to be those of a value of the type."""
+def typed(value_type: Type, leaves: Sequence[Translated]) -> list[Term]:
+    """Return the conditions under which ``leaves`` encode a value of ``value_type``."""
     keep_going()
-    if isinstance(of, types.RecordType):
-        fields = [leaves[start:end] for start, end in pairwise(of.starts)]
-        parts = [p for part, own in zip(of.types, fields, strict=True) for p in typed(part, own)]
-        return parts + _typed_union(of, fields) if isinstance(of, UnionType) else parts
-    if isinstance(of, types.MapType):
-        width = len(of.of.leaves)
-        return [p for k in range(len(of.keys)) for p in typed(of.of, leaves[k * width : (k + 1) * width])]
-    if isinstance(of, types.OptionalType) and not of.is_scalar:
-        blank = [equals(leaf, value) for leaf, value in zip(leaves[1:], of.of.split(of.of.first), strict=True)]
-        return [z3.Or(leaves[0], z3.And(blank)), *typed(of.of, leaves[1:])]
-    if isinstance(of, types.BagType):
-        return _typed_bag(of, leaves)
-    if isinstance(of, types.FifoType):
+    if isinstance(value_type, types.RecordType):
+        fields = [leaves[start:end] for start, end in pairwise(value_type.starts)]
+        parts = [p for part, field in zip(value_type.types, fields, strict=True) for p in typed(part, field)]
+        return parts + _typed_union(value_type, fields) if isinstance(value_type, UnionType) else parts
+    if isinstance(value_type, types.MapType):
+        width = len(value_type.of.leaves)
+        return [
+            p for k in range(len(value_type.keys)) for p in typed(value_type.of, leaves[k * width : (k + 1) * width])
+        ]
+    if isinstance(value_type, types.OptionalType) and not value_type.is_scalar:
+        blank = [
+            equals(leaf, value)
+            for leaf, value in zip(leaves[1:], value_type.of.split(value_type.of.first), strict=True)
+        ]
+        return [z3.Or(leaves[0], z3.And(blank)), *typed(value_type.of, leaves[1:])]
+    if isinstance(value_type, types.BagType):
+        return _typed_bag(value_type, leaves)
+    if isinstance(value_type, types.FifoType):
         assert isinstance(leaves[0], Queue)
-        return _typed_queue(of, leaves[0])
+        return _typed_queue(value_type, leaves[0])
     leaf = leaves[0]
     if not isinstance(leaf, Number):
         return []
-    bounds = of.scalar_leaves[0]
+    bounds = value_type.scalar_leaves[0]
     if leaf.term is None:
         return [z3.BoolVal(bounds.low <= leaf.low <= bounds.high)]
     if leaf.low + (1 << leaf.width) - 1 <= bounds.high:
@@ -65,37 +74,37 @@ def typed(of: Type, leaves: Sequence[Translated]) -> list[Term]:
     return [z3.ULE(leaf.term, bounds.high - leaf.low)]
 
 
-def _typed_union(of: UnionType, fields: Sequence[Sequence[Translated]]) -> list[Term]:
-    """A value has the fields of its class, and no others."""
+def _typed_union(value_type: UnionType, fields: Sequence[Sequence[Translated]]) -> list[Term]:
+    """Require that a union value has exactly the fields of its variant."""
     parts = []
-    for k, (variant, places) in enumerate(zip(of.variants, of.places, strict=True)):
-        own = dict(zip(places, variant.types, strict=True))
-        demands = [z3.Not(equals(fields[at][0], 0)) for at in places if own[at] != of.types[at]]
-        for at, part in enumerate(of.types[1:], start=1):
-            demands += map(equals, fields[at], part.split(part.first)) if at not in own else []
-        parts.append(z3.Implies(equals(fields[0][0], k), z3.And(demands)))
+    for k, (variant, indices) in enumerate(zip(value_type.variants, value_type.places, strict=True)):
+        field_types = dict(zip(indices, variant.types, strict=True))
+        conditions = [z3.Not(equals(fields[i][0], 0)) for i in indices if field_types[i] != value_type.types[i]]
+        for i, part in enumerate(value_type.types[1:], start=1):
+            conditions += map(equals, fields[i], part.split(part.first)) if i not in field_types else []
+        parts.append(z3.Implies(equals(fields[0][0], k), z3.And(conditions)))
     return parts
 
 
-def _typed_bag(of: types.BagType, slots: Sequence[Translated]) -> list[Term]:
+def _typed_bag(value_type: types.BagType, slots: Sequence[Translated]) -> list[Term]:
     parts: list[Term] = []
     for k, slot in enumerate(slots):
         assert isinstance(slot, Number)
         if k:
-            before = slots[k - 1]
-            assert isinstance(before, Number)
-            parts.append(numbers.at_most(slot, before))
+            previous = slots[k - 1]
+            assert isinstance(previous, Number)
+            parts.append(numbers.at_most(slot, previous))
         if slot.term is not None:
             parts.append(z3.ULE(slot.term, slot.high - slot.low))
         element = numbers.rebound(slot, 1, slot.high) if slot.high > 1 else numbers.constant(1)
         packed = numbers.add(element, numbers.constant(-1), 0, max(slot.high, 1) - 1)
-        inside = _typed_element(of.of, packed)
-        if inside:
-            parts.append(z3.Or(numbers.equal(slot, numbers.constant(0)), z3.And(inside)))
+        conditions = _typed_element(value_type.of, packed)
+        if conditions:
+            parts.append(z3.Or(numbers.equal(slot, numbers.constant(0)), z3.And(conditions)))
     return parts
 
 
-def _typed_queue(of: types.FifoType, queue: Queue) -> list[Term]:
+def _typed_queue(value_type: types.FifoType, queue: Queue) -> list[Term]:
     parts: list[Term] = []
     for k, used in enumerate(queue.used):
         if k:
@@ -103,40 +112,40 @@ def _typed_queue(of: types.FifoType, queue: Queue) -> list[Term]:
         if queue.bits:
             packed = Number(queue.items[k], 0, (1 << queue.bits) - 1)
             parts.append(z3.Or(used, queue.items[k] == 0))
-            inside = _typed_element(of.of, packed)
-            if inside:
-                parts.append(z3.Implies(used, z3.And(inside)))
+            conditions = _typed_element(value_type.of, packed)
+            if conditions:
+                parts.append(z3.Implies(used, z3.And(conditions)))
     return parts
 
 
-def _typed_element(of: Type, packed: Number) -> list[Term]:
-    """What must hold for a number to be the packed form of a value of the type."""
-    found, shift = [], 0
-    for bounds in of.scalar_leaves:  # with bounds as wide as their bits allow
+def _typed_element(value_type: Type, packed: Number) -> list[Term]:
+    """Return the conditions under which ``packed`` encodes a value of ``value_type``."""
+    scalars, shift = [], 0
+    for bounds in value_type.scalar_leaves:  # widen the bounds to all that the bits can hold
         bits = numbers.extract(packed, shift, bounds.bits) if bounds.bits else numbers.constant(0)
-        found.append(
+        scalars.append(
             Number(bits.term, bounds.low, bounds.low + bits.high) if bounds.bits else numbers.constant(bounds.low)
         )
         shift += bounds.bits
     lengths: list[Term] = []
 
-    def queue(leaf: types.FifoLeaf, length: Number, places: list[Number]) -> Queue:
+    def queue(leaf: types.FifoLeaf, length: Number, slots: list[Number]) -> Queue:
         lengths.append(numbers.at_most(length, numbers.constant(leaf.capacity)))
         used = tuple(numbers.at_most(numbers.constant(k + 1), length) for k in range(leaf.capacity))
-        return Queue(leaf.bits, used, tuple(one.term for one in places) if leaf.bits else ())
+        return Queue(leaf.bits, used, tuple(slot.term for slot in slots) if leaf.bits else ())
 
-    pairs = zip(of.gathered(found, queue), bool_leaves(of), strict=True)
+    pairs = zip(value_type.gathered(scalars, queue), bool_leaves(value_type), strict=True)
     return lengths + typed(
-        of, [numbers.equal(leaf, numbers.constant(1)) if is_bool else leaf for leaf, is_bool in pairs]
+        value_type, [numbers.equal(leaf, numbers.constant(1)) if is_bool else leaf for leaf, is_bool in pairs]
     )
 
 
 def equals(leaf: Translated, value: Any) -> Term:
-    """Whether a leaf holds a value."""
+    """Return the condition that ``leaf`` has the concrete ``value``."""
     if isinstance(leaf, Queue):
-        known = queue_slots.literal(leaf.bits, leaf.capacity, value)
-        pairs = zip((*leaf.used, *leaf.items), (*known.used, *known.items), strict=True)
-        return z3.And([mine == other for mine, other in pairs])
+        constant = queue_slots.literal(leaf.bits, leaf.capacity, value)
+        pairs = zip((*leaf.used, *leaf.items), (*constant.used, *constant.items), strict=True)
+        return z3.And([x == y for x, y in pairs])
     if isinstance(leaf, Number):
         return numbers.equal(leaf, numbers.constant(value))
     return leaf if value else z3.Not(leaf)
@@ -146,15 +155,15 @@ def equals(leaf: Translated, value: Any) -> Term:
 
 
 def initial_conditions(state: StateVector) -> list[Term]:
-    """What a state must satisfy to be an initial one, as a list of conditions."""
+    """Return the conjuncts of the initial condition."""
     system = state.system
     cells = state.complete
     parts = well_typed(state)
-    for name, (_, places) in system.places.items():
-        if all(place in system.constants for place in places):
+    for name, (_, numbers_) in system.places.items():
+        if all(n in system.constants for n in numbers_):
             continue
         values = system.model.initial_values[name]
-        parts.append(_initial(values, [cells[place] for place in places]))
+        parts.append(_initial(values, [cells[n] for n in numbers_]))
     return [part for part in (simplified(part) for part in parts) if not z3.is_true(part)]
 
 
@@ -169,9 +178,9 @@ def _initial(values: InitialValues, leaves: Sequence[Translated]) -> Term:
     return z3.Or([_holds(values.type.split(value), leaves) for value in values.listed])
 
 
-def _holds(plain: Sequence[Any], leaves: Sequence[Translated]) -> Term:
+def _holds(values: Sequence[Any], leaves: Sequence[Translated]) -> Term:
     keep_going()
-    return z3.And([equals(leaf, value) for leaf, value in zip(leaves, plain, strict=True)])
+    return z3.And([equals(leaf, value) for leaf, value in zip(leaves, values, strict=True)])
 
 
 def _same(a: Sequence[Translated], b: Sequence[Translated]) -> Term:

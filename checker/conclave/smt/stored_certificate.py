@@ -1,4 +1,4 @@
-"""The certificate of an inductive invariant as a file has it, read without its model."""
+"""Parses the certificate of an inductive invariant, without reference to its model."""
 
 from __future__ import annotations
 
@@ -15,7 +15,11 @@ from conclave.smt.smtlib import NotSmtLib, commands, defined_name, symbol, words
 
 @dataclass(frozen=True)
 class StoredCertificate:
-    """names: the symbols of a state. now, after: their constants. All else: the definitions, as terms over these."""
+    """A parsed certificate.
+
+    names: the symbols of the state variables.
+    now, after: their Z3 constants, current and primed. The other fields are definitions over these.
+    """
 
     names: list[str]
     now: list[Term]
@@ -27,7 +31,10 @@ class StoredCertificate:
 
 
 def read_certificate(text: str) -> StoredCertificate:
-    """Raises ``NotSmtLib`` or ``Z3Exception`` unless a text declares two states, defines, and asks all obligations."""
+    """Parse a certificate, which must declare two states, define its predicates and check every obligation.
+
+    Raise ``NotSmtLib`` or ``Z3Exception`` otherwise.
+    """
     script = list(commands(text))
     declared = [part for name, part in script if name == "declare-const"]
     defined = {defined_name(part): part for name, part in script if name == "define-fun"}
@@ -35,39 +42,41 @@ def read_certificate(text: str) -> StoredCertificate:
         raise NotSmtLib("it does not declare two states and define initial, good and invariant")
     size, steps = len(declared) // 2, [*defined][1:-2]
     names = [words(part)[2] for part in declared]
-    asked = commands(ProofScript((), questions_about(steps, names[:size], names[size:])).text())
-    demanded = ["(set-logic QF_BV)", *declared, *defined.values(), *(part for _, part in asked)]
-    if len(script) != len(demanded):
-        raise NotSmtLib(f"it has {len(script)} commands; its definitions demand {len(demanded)}")
-    for (_, part), other in zip(script, demanded, strict=True):
-        if part != other and _without_bars(part) != _without_bars(other):
+    queries = commands(ProofScript((), questions_about(steps, names[:size], names[size:])).text())
+    expected = ["(set-logic QF_BV)", *declared, *defined.values(), *(part for _, part in queries)]
+    if len(script) != len(expected):
+        raise NotSmtLib(f"it has {len(script)} commands; its definitions demand {len(expected)}")
+    for (_, part), expected_part in zip(script, expected, strict=True):
+        if part != expected_part and _without_bars(part) != _without_bars(expected_part):
             raise NotSmtLib(f"it has {' '.join(part.split())[:80]} where its definitions demand something else")
 
-    def meaning(name: str, count: int, *used: str) -> Term:
-        """A definition over the first so many constants."""
-        head = [word for part in declared[:count] for word in ("(", *words(part)[2:])]
+    def parse_definition(name: str, count: int, *used: str) -> Term:
+        """Return a definition applied to the first ``count`` constants."""
+        head = [token for part in declared[:count] for token in ("(", *words(part)[2:])]
         if words(defined[name][: defined[name].find(" Bool\n")])[2:] != [symbol(name), "(", *head, ")"]:
             raise NotSmtLib(f"{name} is not defined of the variables that are declared")
         parts = [*declared[:count], *used, defined[name], f"(assert {applied(name, names[:count])})"]
         return z3.And(_parsed(parts))
 
-    constants = [one.arg(0) for one in _parsed([*declared, *(f"(assert (= {name} {name}))" for name in names)])]
-    if [symbol(f"{one}'") for one in constants[:size]] != names[size:]:
+    constants = [
+        equation.arg(0) for equation in _parsed([*declared, *(f"(assert (= {name} {name}))" for name in names)])
+    ]
+    if [symbol(f"{constant}'") for constant in constants[:size]] != names[size:]:
         raise NotSmtLib("the state after a step has other variables than the state before")
     return StoredCertificate(
         names[:size],
         constants[:size],
         constants[size:],
-        meaning("initial", size),
-        {name: meaning(name, 2 * size) for name in steps},
-        meaning("good", size),
-        meaning("invariant", size, defined["good"]),
+        parse_definition("initial", size),
+        {name: parse_definition(name, 2 * size) for name in steps},
+        parse_definition("good", size),
+        parse_definition("invariant", size, defined["good"]),
     )
 
 
 def _without_bars(command: str) -> list[str]:
-    """The words of a command; a bar in the name of a step is a slash in its symbol, and stays in what is echoed."""
-    return [word.replace("|", "/").replace("\\", "/") if word[0] == '"' else word for word in words(command)]
+    """Tokenize a command, mapping bars in echoed step names to slashes as ``symbol`` does."""
+    return [token.replace("|", "/").replace("\\", "/") if token[0] == '"' else token for token in words(command)]
 
 
 def _parsed(parts: Sequence[str]) -> list[Term]:

@@ -1,4 +1,4 @@
-"""The symbolic engines by name: one question, one answer, within limits."""
+"""The entry point of the symbolic engines: runs one by name, within its limits."""
 
 from __future__ import annotations
 
@@ -32,11 +32,11 @@ from conclave.smt.system_circuit import SystemCircuit
 from conclave.smt.unrolled_moments import Matches
 
 PATIENCE = 1_000_000
-"""So many conflicts may a question take on whose answer it depends whether all runs end."""
+"""The conflict limit for the queries that decide whether all runs are finite."""
 
 
 class SymbolicEngines:
-    """All engines for one system, which may be compiled only when it is needed."""
+    """The symbolic engines for one system, which may be given as a function that compiles it on demand."""
 
     def __init__(self, system: TransitionSystem | Callable[[], TransitionSystem]) -> None:
         self._given = system
@@ -44,62 +44,57 @@ class SymbolicEngines:
 
     @cached_property
     def system(self) -> TransitionSystem:
-        """The system."""
         return self._given if isinstance(self._given, TransitionSystem) else self._given()
 
     @property
     def is_compiled(self) -> bool:
-        """Whether the system has been needed."""
         return "system" in vars(self)
 
     @cached_property
     def encoding(self) -> Encoding:
-        """The system in Z3."""
         return Encoding(self.system)
 
     def rounds(self, limits: Limits) -> Rounds:
-        """Its runs in rounds, as far as they have been unrolled for one question or another."""
+        """Return the unrolling in rounds, which is shared between queries until ``release``."""
         if self._rounds is None:
             self._rounds = Rounds(SystemCircuit(self.encoding), sat.sat_solver(limits))
         return self._rounds
 
-    def lemmas(self, about: str) -> list[Predicate]:
-        """The model's lemmas for a property, but those that a single state cannot tell, such as all with ``ever``."""
-        model, found = self.system.model, []
-        for name in lemmas_for(model, about):
+    def lemmas(self, property_name: str) -> list[Predicate]:
+        """Compile the model's lemmas for a property, skipping those that need history, such as ``ever``."""
+        model, lemmas = self.system.model, []
+        for name in lemmas_for(model, property_name):
             with suppress(ModelMistake):
-                found.append(self.system.compile_predicate(name, getattr(type(model), name)))
-        return found
+                lemmas.append(self.system.compile_predicate(name, getattr(type(model), name)))
+        return lemmas
 
     def release(self) -> None:
-        """Free the solver and what it has learned, so that the next answer does not depend on this one."""
+        """Free the solver and its learned clauses, so that the next result does not depend on this one."""
         rounds, self._rounds = self._rounds, None
         if rounds is not None:
             rounds.clauses.solver.close()
 
     def stays_within_bounds(self, effort: Effort) -> bool:
-        """Whether no run that has been unrolled comes to the horizon, as far as that can be told in time."""
+        """Return whether the unrolled runs provably avoid the horizon. Return False if a limit is reached."""
         horizon = [i.instance.guard for i in self.encoding.instances if self.system.rules[i.instance.rule] in HORIZONS]
 
-        def is_within(limits: Limits) -> SymbolicResult:
+        def check_horizon(limits: Limits) -> SymbolicResult:
             rounds = self.rounds(limits)
             rounds.clauses.solver.limits = limits
             truth = self.encoding.translator.truth
             reached = [rounds.at_end(rounds.system.part(truth(guard)))[0] for guard in horizon]
-            is_reached = any(rounds.clauses.holds(one) for one in reached)
+            is_reached = any(rounds.clauses.holds(literal) for literal in reached)
             return SymbolicResult(Outcome.VIOLATED if is_reached else Outcome.HOLDS, "")
 
-        return _within(effort, is_within).outcome is Outcome.HOLDS
+        return _within(effort, check_horizon).outcome is Outcome.HOLDS
 
     def goal(self, predicate: Predicate, scope: Scope) -> Goal:
-        """A property as what certificates are about."""
         return Goal(self.encoding, predicate, scope)
 
     def check(self, predicate: Predicate, scope: Scope, engine: str, effort: Effort | None = None) -> SymbolicResult:
-        """What an engine has to say about a property.
+        """Check a state property with the named engine.
 
-        Whatever stops the engine, the answer is ``UNKNOWN`` and says why; raises ``UsageError`` for an unknown engine
-        only.
+        Reaching any limit gives ``UNKNOWN`` with the reason. Only an unknown engine name raises ``UsageError``.
         """
         if engine not in METHODS:
             raise UsageError(f"there is no engine {engine}; there are {', '.join(METHODS)}")
@@ -107,40 +102,38 @@ class SymbolicEngines:
         return _within(effort, lambda limits: _HOW[engine](self, self.goal(predicate, scope), effort, limits))
 
     def search(self, goal: Goal, effort: Effort, listed: Callable[[], Goal] | None = None) -> SymbolicResult:
-        """What bounded search has to say; see ``BoundedSearch``."""
+        """Run ``BoundedSearch`` on ``goal``."""
         return _within(
             effort,
             lambda limits: BoundedSearch(goal, self.rounds(limits), limits, effort, listed).search(effort.depth),
         )
 
     def decide_by_ends(self, ends_well: Predicate, effort: Effort) -> SymbolicResult:
-        """What the ends of runs say of a formula. ends_well: a state is no end, or the formula follows from how it is.
+        """Decide a temporal formula from the final states of runs.
 
-        The formula holds where all runs end well. A run to another end is told as a violation; it may be none.
+        ``ends_well`` holds in a state if no run ends there, or if ending there satisfies the formula. The formula holds
+        if all runs are finite and end well. A run to another end is reported as a violation, but may be spurious.
         """
         goal = self.goal(ends_well, Scope.ALWAYS)
 
         def decide(limits: Limits) -> SymbolicResult:
             rounds = self.rounds(limits)
-            most = sat.HARD if effort.rounds_only else PATIENCE
-            search = BoundedSearch(goal, rounds, limits, replace(effort, rounds_only=True), most_conflicts=most)
-            found = search.search(effort.depth)
-            if found.outcome is Outcome.HOLDS and not rounds.is_over:
-                return replace(found, outcome=Outcome.UNKNOWN, reason="runs may go on for ever")
-            return found if found.initial is None else replace(found, loop_start=len(found.steps))
+            conflicts = sat.HARD if effort.rounds_only else PATIENCE
+            search = BoundedSearch(goal, rounds, limits, replace(effort, rounds_only=True), most_conflicts=conflicts)
+            result = search.search(effort.depth)
+            if result.outcome is Outcome.HOLDS and not rounds.is_over:
+                return replace(result, outcome=Outcome.UNKNOWN, reason="runs may go on for ever")
+            return result if result.initial is None else replace(result, loop_start=len(result.steps))
 
         return _within(effort, decide)
 
-    def find_lasso(self, claim: Formula, matches: Matches, effort: Effort) -> SymbolicResult:
-        """What bounded search has to say about a formula of linear time, whose predicates are functions of the model.
-
-        Raises ``UsageError`` for formulas of branching time.
-        """
-        return _within(effort, lambda limits: LassoSearch(self.encoding, claim, matches, limits).search(effort.depth))
+    def find_lasso(self, formula: Formula, matches: Matches, effort: Effort) -> SymbolicResult:
+        """Run ``LassoSearch`` on an LTL formula with resolved atoms. Raise ``UsageError`` for CTL."""
+        return _within(effort, lambda limits: LassoSearch(self.encoding, formula, matches, limits).search(effort.depth))
 
 
 def _within(effort: Effort, work: Callable[[Limits], SymbolicResult]) -> SymbolicResult:
-    """What an engine answers within limits; ``UNKNOWN`` with the reason where something stops it."""
+    """Run ``work`` under the limits of ``effort``, converting every interruption to ``UNKNOWN``."""
     limits = Limits(effort.seconds, memory=effort.memory)
     try:
         limits.demand_room()
@@ -148,12 +141,12 @@ def _within(effort: Effort, work: Callable[[Limits], SymbolicResult]) -> Symboli
             return work(limits)
     except (KeyboardInterrupt, Interrupted):
         return SymbolicResult(Outcome.UNKNOWN, "interrupted", interrupted=True)
-    except GaveUp as problem:
-        return SymbolicResult(Outcome.UNKNOWN, str(problem))
+    except GaveUp as error:
+        return SymbolicResult(Outcome.UNKNOWN, str(error))
     except MemoryError:
         return SymbolicResult(Outcome.UNKNOWN, "out of memory")
-    except z3.Z3Exception as problem:
-        return SymbolicResult(Outcome.UNKNOWN, limits.in_words(problem))
+    except z3.Z3Exception as error:
+        return SymbolicResult(Outcome.UNKNOWN, limits.in_words(error))
 
 
 def _bounded(engines: SymbolicEngines, goal: Goal, effort: Effort, limits: Limits) -> SymbolicResult:
@@ -166,6 +159,6 @@ def _portfolio(engines: SymbolicEngines, goal: Goal, effort: Effort, limits: Lim
 
 _HOW: dict[str, Callable[[SymbolicEngines, Goal, Effort, Limits], SymbolicResult]] = {
     BOUNDED: _bounded,
-    INDUCTION: lambda *asked: _portfolio(*asked).by_induction(),
-    REACHABILITY: lambda *asked: _portfolio(*asked).by_pdr(),
+    INDUCTION: lambda *args: _portfolio(*args).by_induction(),
+    REACHABILITY: lambda *args: _portfolio(*args).by_pdr(),
 }

@@ -1,4 +1,4 @@
-"""A transition system as a circuit over the bits of one state, which can be built again over any other."""
+"""A transition system as a circuit over the bits of one state, which can be instantiated over any other state."""
 
 from __future__ import annotations
 
@@ -18,10 +18,11 @@ from conclave.smt.numbers import Term
 
 @dataclass(frozen=True)
 class Move:
-    """A rule instance that leads to other states.
+    """A rule instance as a circuit.
 
-    instance: its index. part: that it is enabled, then what each of the bits ``writes`` is afterwards. reads, writes:
-    as sets of bits, one for each bit of the state.
+    instance: its index in the encoding.
+    cone: its outputs are the guard, then the next value of each state bit in ``writes``.
+    write_mask, read_mask: bit sets over the bits of the state.
     """
 
     instance: int
@@ -32,9 +33,9 @@ class Move:
 
 
 class SystemCircuit:
-    """The bits of a state are the first inputs of the circuit, in the order of the encoding's constants.
+    """A circuit whose first inputs are the state bits, in the order of the encoding's constants.
 
-    places: by index of a constant, its bits.
+    bit_ranges: the state bits of each constant, by index.
     """
 
     def __init__(self, encoding: Encoding) -> None:
@@ -53,39 +54,39 @@ class SystemCircuit:
 
     @property
     def bits(self) -> int:
-        """How many bits a state has."""
+        """The number of bits in a state."""
         return len(self._inputs)
 
     def part(self, *terms: Term) -> Part:
-        """Truth values over the encoding's ``now``."""
+        """Bit-blast Boolean terms over the encoding's ``now``."""
         return part_of(self._circuit, [self._blaster.truth(term) for term in terms])
 
-    def at(self, part: Part, state: Sequence[Literal], circuit: Circuit) -> list[Literal]:
-        """The outputs of a part in a state of another circuit."""
-        return rebuild(part, [0, *state], circuit)
+    def at(self, cone: Part, state: Sequence[Literal], circuit: Circuit) -> list[Literal]:
+        """Instantiate ``cone`` in another circuit, over the bits ``state``."""
+        return rebuild(cone, [0, *state], circuit)
 
     @cached_property
     def moves(self) -> list[Move]:
-        """All rule instances but the horizon, which leads nowhere."""
-        found = []
+        """All rule instances except the horizon pseudo-rules, which have no successor."""
+        steps = []
         for index, encoded in enumerate(self.encoding.instances):
             if self.encoding.system.rules[encoded.instance.rule] in HORIZONS:
                 continue
             changes: dict[int, Literal] = {}
-            for place, term in encoded.after.items():
-                for bit, literal in zip(self.places[place], self._blaster.bits(term), strict=True):
+            for constant, term in encoded.after.items():
+                for bit, literal in zip(self.places[constant], self._blaster.bits(term), strict=True):
                     if literal != self._inputs[bit]:
                         changes[bit] = literal
-            part = part_of(self._circuit, [self._blaster.truth(encoded.enabled), *changes.values()])
-            read = sum(1 << number - 1 for number in part.inputs)
-            found.append(Move(index, part, tuple(changes), sum(1 << bit for bit in changes), read))
-        return found
+            cone = part_of(self._circuit, [self._blaster.truth(encoded.enabled), *changes.values()])
+            read = sum(1 << number - 1 for number in cone.inputs)
+            steps.append(Move(index, cone, tuple(changes), sum(1 << bit for bit in changes), read))
+        return steps
 
     def bits_of(self, cells: CellState) -> list[Literal]:
-        """The bits of a state given by its cell values."""
+        """Convert cell values to state bits."""
         numbers = self.encoding.now.numbers(cells)
-        return [number >> k & 1 for number, place in zip(numbers, self.places, strict=True) for k in range(len(place))]
+        return [number >> k & 1 for number, span in zip(numbers, self.places, strict=True) for k in range(len(span))]
 
     def cells(self, bits: Sequence[int]) -> CellState:
-        """The cell values of a state given by its bits."""
-        return self.encoding.now.cells(sum(bits[bit] << k for k, bit in enumerate(place)) for place in self.places)
+        """Convert state bits to cell values."""
+        return self.encoding.now.cells(sum(bits[bit] << k for k, bit in enumerate(span)) for span in self.places)

@@ -1,4 +1,4 @@
-"""Expressions of the intermediate representation as Z3 terms, each translated once."""
+"""Translates the compiler's expressions to Z3 terms."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from conclave.smt.numbers import Number, Term
 from conclave.smt.queue_slots import Queue
 
 Translated = Any
-"""A Boolean term for a truth value, a ``Number``, or a ``Queue``."""
+"""A Boolean term, a ``Number`` or a ``SlotQueue``."""
 
 _ARITHMETIC: dict[Op, Callable[[Number, Number, int, int], Number]] = {
     Op.ADD: numbers.add,
@@ -36,27 +36,26 @@ _COMPARISONS: dict[Op, Callable[[Number, Number], Term]] = {
 
 
 class Translator:
-    """Translates expressions over the given values of the cells; remembers every expression that it has translated."""
+    """Translates expressions over the given cell values, with memoization."""
 
     def __init__(self, cells: Mapping[int, Translated]) -> None:
         self._cells = cells
         self._known: dict[Expr, Any] = {}
 
     def truth(self, expr: Expr) -> Term:
-        """The Boolean term of a truth value."""
+        """Translate a Boolean expression."""
         return self.value(expr)
 
     def value(self, expr: Expr) -> Any:
-        """What an expression stands for: a Boolean term, a ``Number`` with its bounds, or a ``Queue``."""
-        known = self._known
-        if expr not in known:
-            for part in descend([expr], known):
+        """Translate an expression to a Boolean term, a ``Number`` or a ``SlotQueue``."""
+        cache = self._known
+        if expr not in cache:
+            for part in descend([expr], cache):
                 keep_going()
-                known[part] = self._translate(part, [known[arg] for arg in part.args])
-        return known[expr]
+                cache[part] = self._translate(part, [cache[arg] for arg in part.args])
+        return cache[expr]
 
     def values(self, exprs: Iterable[Expr]) -> list[Any]:
-        """What several expressions stand for."""
         return [self.value(expr) for expr in exprs]
 
     def _translate(self, expr: Expr, args: list[Any]) -> Translated:
@@ -82,10 +81,10 @@ class Translator:
             return z3.If(args[0], args[1], args[2])
         if op is Op.PICK:
             index, *items = args
-            found = items[0]
+            picked = items[0]
             for k in range(1, len(items)):
-                found = z3.If(numbers.equal(index, numbers.constant(k)), items[k], found)
-            return found
+                picked = z3.If(numbers.equal(index, numbers.constant(k)), items[k], picked)
+            return picked
         if op in _COMPARISONS:
             return self._comparison(expr, args)
         raise AssertionError(op)
@@ -94,6 +93,7 @@ class Translator:
         a, b = expr.args
         if a.kind is Kind.BOOL:
             return args[0] == args[1]
+        # Comparing a queue's length with a constant needs only the flags of its slots.
         if a.op is Op.LENGTH and b.is_const:
             queue, k = self._known[a.args[0]], b.data
             if expr.op is Op.EQ:
@@ -154,8 +154,8 @@ class Translator:
 
 
 def _pick(index: Number, items: list[Number], low: int, high: int) -> Number:
-    found = numbers.rebound(items[0], low, high)
+    picked = numbers.rebound(items[0], low, high)
     for k in range(1, len(items)):
         if index.low <= k <= index.high:
-            found = numbers.choose(numbers.equal(index, numbers.constant(k)), items[k], found, low, high)
-    return found
+            picked = numbers.choose(numbers.equal(index, numbers.constant(k)), items[k], picked, low, high)
+    return picked

@@ -1,7 +1,6 @@
-"""What a formula of linear time and fairness see of the moments of an unrolled run.
+"""The atoms and fairness groups of an LTL query, at each position of an unrolling.
 
-A moment is a state of the run and the step that is taken out of it. Everything that is asked of it gets a Boolean
-constant, once.
+A position is a state and the step taken from it. Each fact about a position gets one cached Boolean constant.
 """
 
 from __future__ import annotations
@@ -24,15 +23,16 @@ from conclave.smt.numbers import Number, Term, constant, equal
 from conclave.smt.unrolling import Unrolling
 
 Matches = Callable[[str, str, Sequence[Argument]], bool]
-"""Whether the name of a step in a formula means a step of this rule with these arguments."""
+"""Returns whether a step name in a formula matches a step of this rule with these arguments."""
 
 
 @dataclass(frozen=True)
 class Owing:
-    """Instances that fairness does not tell apart except by the message that they take.
+    """Rule instances that fairness distinguishes only by the message that they take.
 
-    members: indices of instances. codes: for each of them its message as a number over ``now``, the same for all where
-    the rule takes none, or its steps are fair as a group.
+    members: the indices of the instances.
+    codes: each member's message, as a number over ``now``. All are equal if the rule takes no message or is fair as a
+        group.
     """
 
     is_strong: bool
@@ -41,18 +41,18 @@ class Owing:
 
 
 def owing(encoding: Encoding) -> list[Owing]:
-    """All instances to which fairness is owed. Drawn parameters do not tell them apart."""
+    """Group the instances of all fair rules, ignoring their random parameters."""
     system = encoding.system
-    found: dict[Hashable, list[int]] = {}
+    by_key: dict[Hashable, list[int]] = {}
     for index, encoded in enumerate(encoding.instances):
         rule = system.rules[encoded.instance.rule]
         if not rule.is_fair:
             continue
-        drawn = {parameter.name for parameter in rule.parameters if parameter.drawn}
-        chosen = tuple(a for a in encoded.instance.arguments if a.name not in drawn)
-        found.setdefault(rule.group(encoded.instance.arguments) or (encoded.instance.rule, chosen), []).append(index)
+        random_names = {parameter.name for parameter in rule.parameters if parameter.drawn}
+        chosen = tuple(a for a in encoded.instance.arguments if a.name not in random_names)
+        by_key.setdefault(rule.group(encoded.instance.arguments) or (encoded.instance.rule, chosen), []).append(index)
     groups = []
-    for members in found.values():
+    for members in by_key.values():
         keep_going()
         rule = system.rules[encoding.instances[members[0]].instance.rule]
         by_message = rule.per is Per.STEP
@@ -74,84 +74,83 @@ def _message(encoding: Encoding, encoded: EncodedInstance) -> Number:
 
 
 class Moments:
-    """The moments of unrolled runs. matches: what the names of steps in formulas mean."""
+    """The positions of an unrolling. ``matches`` interprets step names."""
 
-    def __init__(self, runs: Unrolling, matches: Matches) -> None:
-        self.runs = runs
-        self.owing = owing(runs.encoding)
+    def __init__(self, unrolling: Unrolling, matches: Matches) -> None:
+        self.runs = unrolling
+        self.owing = owing(unrolling.encoding)
         self._matches = matches
         self._fresh = count()
         self._flags: dict[Hashable, Term] = {}
         self._predicates: dict[Atom, Predicate] = {}
         self._meant: dict[tuple[str, int], bool | list[int]] = {}
 
-    def flag(self, what: str) -> Term:
-        """A Boolean constant of its own."""
-        return z3.Bool(f"{what} #{next(self._fresh)}")
+    def flag(self, name: str) -> Term:
+        """Create a fresh Boolean constant."""
+        return z3.Bool(f"{name} #{next(self._fresh)}")
 
     def enabled(self, instance: int, frame: int) -> Term:
-        """That an instance is enabled in a state of the runs."""
+        """Return the flag for ``instance`` being enabled in ``frame``."""
         return self._said(("enabled", instance, frame), self.runs.encoding.instances[instance].enabled, frame)
 
-    def same_message(self, group: Owing, a: int, frame: int, b: int, other: int) -> Term:
-        """That member a of a group takes in one state the same message as member b in another."""
-        first, second = (self._code(group.codes[k], at) for k, at in ((a, frame), (b, other)))
+    def same_message(self, group: Owing, a: int, frame: int, b: int, other_frame: int) -> Term:
+        """Return the condition that member ``a`` in ``frame`` takes the same message as ``b`` in ``other_frame``."""
+        first, second = (self._code(group.codes[k], f) for k, f in ((a, frame), (b, other_frame)))
         return equal(first, second)
 
     def holds(self, atom: Atom, frame: int) -> Term:
-        """That a predicate holds in a state, if it can be told there."""
+        """Return the flag for ``atom`` in ``frame``, which is meaningful only without a model error."""
         value = self.runs.encoding.translator.truth(self.predicate(atom).value)
         return self._said(("atom", atom, frame), value, frame)
 
     def predicate(self, atom: Atom) -> Predicate:
-        """The predicate compiled."""
         if atom not in self._predicates:
             compile_predicate = self.runs.encoding.system.compile_predicate
             self._predicates[atom] = compile_predicate(atom.name, atom.predicate, atom.arguments)
         return self._predicates[atom]
 
     def taken(self, text: str, frame: int) -> Term:
-        """That the step out of a state has a name."""
-        known = ("step", text, frame)
-        if known not in self._flags:
+        """Return the flag for the step from ``frame`` matching the name ``text``."""
+        key = ("step", text, frame)
+        if key not in self._flags:
             selectors = self.runs.selectors[frame]
-            ways = [z3.And(s, self._named(text, k, frame)) for k, s in enumerate(selectors)]
-            self._flags[known] = self.flag(text)
-            self.runs.solver.add(self._flags[known] == z3.Or(ways))
-        return self._flags[known]
+            cases = [z3.And(s, self._named(text, k, frame)) for k, s in enumerate(selectors)]
+            self._flags[key] = self.flag(text)
+            self.runs.solver.add(self._flags[key] == z3.Or(cases))
+        return self._flags[key]
 
     def _named(self, text: str, index: int, frame: int) -> Term:
-        """That an instance, out of a state, has a name."""
+        """Return the condition that instance ``index`` matches the name ``text`` in ``frame``."""
         keep_going()
         system = self.runs.encoding.system
         instance = self.runs.encoding.instances[index].instance
         if (text, index) not in self._meant:
             self._meant[text, index] = self._messages(text, system.rules[instance.rule].name, instance)
-        meant = self._meant[text, index]
-        if isinstance(meant, bool):
-            return z3.BoolVal(meant)
+        matching = self._meant[text, index]
+        if isinstance(matching, bool):
+            return z3.BoolVal(matching)
         assert instance.message_code is not None
         code = self._code(self.runs.encoding.translator.value(instance.message_code), frame)
-        return z3.Or([equal(code, constant(packed)) for packed in meant])
+        return z3.Or([equal(code, constant(packed)) for packed in matching])
 
     def _messages(self, text: str, rule: str, instance: Instance) -> bool | list[int]:
-        """Whether a name means an instance; if that depends on its message, the packed messages with which it does."""
+        """Return whether a name matches ``instance``, or, if that depends on the message, the matching codes."""
         arguments, block = instance.arguments, self.runs.encoding.system.block_of(instance.label)
-        is_meant = self._matches(text, rule, arguments)
-        if is_meant or instance.message_code is None or block.message is None:
-            return is_meant
-        name, of = block.message
+        is_match = self._matches(text, rule, arguments)
+        if is_match or instance.message_code is None or block.message is None:
+            return is_match
+        name, carried = block.message
         return [
-            of.pack(value)
-            for value in of.values()
-            if self._matches(text, rule, (*arguments[:2], Argument(name, of, value), *arguments[2:]))
+            carried.pack(value)
+            for value in carried.values()
+            if self._matches(text, rule, (*arguments[:2], Argument(name, carried, value), *arguments[2:]))
         ]
 
     def _code(self, code: Number, frame: int) -> Number:
         return code if code.term is None else Number(self.runs.at(code.term, frame), code.low, code.high)
 
-    def _said(self, known: Hashable, term: Term, frame: int) -> Term:
-        if known not in self._flags:
-            self._flags[known] = self.flag("said")
-            self.runs.solver.add(self._flags[known] == self.runs.at(term, frame))
-        return self._flags[known]
+    def _said(self, key: Hashable, term: Term, frame: int) -> Term:
+        if key not in self._flags:
+            self._flags[key] = self.flag("said")
+            self.runs.solver.add(self._flags[key] == self.runs.at(term, frame))
+        return self._flags[key]

@@ -1,7 +1,4 @@
-"""Runs of one length after the other as constraints: states, and between two of them a selector for each instance.
-
-Exactly one instance is selected at each step.
-"""
+"""Unrolls the transition relation step by step, with a state vector per frame and one-hot instance selectors."""
 
 from __future__ import annotations
 
@@ -21,7 +18,7 @@ from conclave.smt.variables import StateVector
 
 
 class Unrolling:
-    """Runs of ``length`` steps in one solver; they start in any type-correct state unless more is asserted."""
+    """All runs of ``length`` steps, in one solver. Unless constrained further, they start in any well-typed state."""
 
     def __init__(self, encoding: Encoding, limits: Limits) -> None:
         self.encoding = encoding
@@ -33,25 +30,23 @@ class Unrolling:
 
     @property
     def length(self) -> int:
-        """How many steps the runs have."""
         return len(self.selectors)
 
     def at(self, term: Term, frame: int) -> Term:
-        """A term over ``now`` said of a state of the runs."""
+        """Substitute the state of ``frame`` for ``now`` in ``term``."""
         return self.encoding.at(term, self.frames[frame])
 
     def assert_at(self, term: Term, frame: int) -> None:
-        """Demand something of a state of the runs."""
         self.solver.add(self.at(term, frame))
 
     def named(self, term: Term, name: str, frame: int) -> Term:
-        """A Boolean constant that implies a term about a state, to be used as an assumption."""
+        """Return an activation literal that implies ``term`` in ``frame``."""
         flag = z3.Bool(f"{name}@{frame}")
         self.solver.add(z3.Implies(flag, self.at(term, frame)))
         return flag
 
     def extend(self) -> None:
-        """One step more."""
+        """Add one step."""
         before, k = self.frames[-1], self.length
         after = self._add_frame()
         selectors = [z3.Bool(f"step {j}@{k}") for j in range(len(self.encoding.instances))]
@@ -62,46 +57,44 @@ class Unrolling:
         self.frames.append(self.encoding.vector(f"@{len(self.frames)}"))
         return self.frames[-1]
 
-    # Reading a run.
-
     def instances(self, model: Any) -> tuple[CellState, list[int]]:
-        """The first state of the run that a Z3 model stands for, and the instances taken."""
+        """Return the first state and the instances taken in a Z3 model."""
         taken = [
-            next(j for j, one in enumerate(selectors) if z3.is_true(model.eval(one, model_completion=True)))
+            next(j for j, s in enumerate(selectors) if z3.is_true(model.eval(s, model_completion=True)))
             for selectors in self.selectors
         ]
         return self.frames[0].read(model), taken
 
     def run(self, model: Any) -> tuple[State, tuple[Step, ...]]:
-        """The same as a state of the model, and steps."""
+        """Decode a Z3 model to an initial state and steps."""
         first, taken = self.instances(model)
-        steps = (self.encoding.step(one, frame.read(model)) for one, frame in zip(taken, self.frames, strict=False))
+        steps = (self.encoding.step(k, frame.read(model)) for k, frame in zip(taken, self.frames, strict=False))
         return self.encoding.system.decode(first), tuple(steps)
 
 
 def add_step(
     solver: Any, encoding: Encoding, before: StateVector, after: StateVector, selectors: Sequence[Term], name: str
 ) -> None:
-    """Demand that one instance, the selected one, is enabled and steps from a state to another; nothing else changes.
+    """Assert that exactly the selected instance steps from ``before`` to ``after``, and that nothing else changes.
 
-    selectors: a constant for each instance. name: of the constants that spell its number.
+    ``name`` is the prefix of the auxiliary constants of ``exactly_one``.
     """
     exactly_one(solver, selectors, name)
     terms = [term for i in encoding.instances for term in (i.enabled, *i.after.values())]
-    moved = iter(encoding.at_all(terms, before))
+    shifted = iter(encoding.at_all(terms, before))
     writers: dict[int, list[Term]] = {}
     for selector, instance in zip(selectors, encoding.instances, strict=True):
         keep_going()
-        solver.add(z3.Implies(selector, next(moved)))
+        solver.add(z3.Implies(selector, next(shifted)))
         for index in instance.after:
-            solver.add(z3.Implies(selector, after.terms[index] == next(moved)))
+            solver.add(z3.Implies(selector, after.terms[index] == next(shifted)))
             writers.setdefault(index, []).append(selector)
     for index, (old, new) in enumerate(zip(before.terms, after.terms, strict=True)):
         solver.add(z3.Or(new == old, *writers.get(index, [])))
 
 
 def exactly_one(solver: Any, selectors: Sequence[Term], name: str) -> None:
-    """Demand that one selector is true and no other: the bits ``name`` spell its number."""
+    """Assert that exactly one selector is true, by the binary encoding, with auxiliary bits prefixed by ``name``."""
     solver.add(z3.Or(*selectors))
     bits = [z3.Bool(f"{name} {b}") for b in range((len(selectors) - 1).bit_length())]
     for j, selector in enumerate(selectors):

@@ -1,4 +1,4 @@
-"""State variables: what Z3 knows of one state, a constant or a few for each cell, named as the cell is."""
+"""State vectors: the Z3 constants that represent one state, named after their cells."""
 
 from __future__ import annotations
 
@@ -19,14 +19,14 @@ from conclave.smt.translate import Translated
 
 
 def literal(cell: Cell, value: Any) -> Translated:
-    """What a cell with a known value stands for."""
+    """Translate a concrete value of ``cell``."""
     if isinstance(cell.leaf, FifoLeaf):
         return queue_slots.literal(cell.leaf.bits, cell.leaf.capacity, value)
     return z3.BoolVal(bool(value)) if cell.is_bool else numbers.constant(int(value))
 
 
 def flat(cell: Cell, value: Translated) -> list[Term]:
-    """The terms that a value of the cell consists of: one for a scalar, for a queue all ``used``, then all ``item``."""
+    """Return the terms of a cell's value: at most one for a scalar; for a queue, the flags and then the elements."""
     if isinstance(value, Queue):
         return [*value.used, *value.items]
     if isinstance(value, Number):
@@ -38,14 +38,14 @@ def flat(cell: Cell, value: Translated) -> list[Term]:
 
 @dataclass(frozen=True)
 class StateVector:
-    """One state: by number of each cell that is not constant what stands for it, and all Z3 constants in order."""
+    """A symbolic state. ``values`` maps the number of each non-constant cell to its translation."""
 
     system: TransitionSystem
     values: Mapping[int, Translated]
 
     @cached_property
     def cell_terms(self) -> dict[int, list[Term]]:
-        """By number of a cell: the Z3 constants that stand for it."""
+        """The Z3 constants of each cell, by cell number."""
         return {number: flat(self.system.cells[number], value) for number, value in self.values.items()}
 
     @cached_property
@@ -56,45 +56,45 @@ class StateVector:
     @cached_property
     def complete(self) -> dict[int, Translated]:
         """The values of all cells, constants included."""
-        found = dict(self.values)
+        values = dict(self.values)
         for number, value in self.system.constants.items():
-            found[number] = literal(self.system.cells[number], value)
-        return found
+            values[number] = literal(self.system.cells[number], value)
+        return values
 
     def read(self, model: Any) -> CellState:
-        """The cell values in a Z3 model, constants included; what the model leaves open is 0."""
+        """Return the cell values in a Z3 model, constants included. Unconstrained variables are 0."""
         cells: list[Any] = [self.system.constants.get(cell.number) for cell in self.system.cells]
         for number, value in self.values.items():
             cells[number] = _read(value, model)
         return tuple(cells)
 
     def numbers(self, cells: Sequence[Any]) -> list[int]:
-        """What each Z3 constant is in the state that has these cell values; truth values are 0 or 1."""
-        found: list[int] = []
+        """Convert cell values to the value of each Z3 constant, with Booleans as 0 or 1."""
+        encoded: list[int] = []
         for number, value in self.values.items():
             if isinstance(value, Queue):
                 items = cells[number]
-                found += [k < len(items) for k in range(value.capacity)]
-                found += [items[k] if k < len(items) else 0 for k in range(len(value.items))]
+                encoded += [k < len(items) for k in range(value.capacity)]
+                encoded += [items[k] if k < len(items) else 0 for k in range(len(value.items))]
             elif not isinstance(value, Number):
-                found.append(int(cells[number]))
+                encoded.append(int(cells[number]))
             elif value.term is not None:
-                found.append(int(cells[number]) - value.low)
-        return found
+                encoded.append(int(cells[number]) - value.low)
+        return encoded
 
     def cells(self, numbers: Iterable[int]) -> CellState:
-        """The cell values, constants included, of the state in which the Z3 constants are these numbers."""
+        """Convert the values of the Z3 constants to cell values, constants included."""
         cells: list[Any] = [self.system.constants.get(cell.number) for cell in self.system.cells]
-        given = iter(numbers)
+        remaining = iter(numbers)
         for number, value in self.values.items():
             if isinstance(value, Queue):
-                count = sum([next(given) for _ in value.used])
-                items = [next(given) for _ in value.items]
+                count = sum([next(remaining) for _ in value.used])
+                items = [next(remaining) for _ in value.items]
                 cells[number] = tuple(items[:count]) if value.bits else (0,) * count
             elif isinstance(value, Number):
-                cells[number] = value.low + (0 if value.term is None else next(given))
+                cells[number] = value.low + (0 if value.term is None else next(remaining))
             else:
-                cells[number] = next(given)
+                cells[number] = next(remaining)
         return tuple(cells)
 
 
@@ -114,7 +114,7 @@ def _read(value: Translated, model: Any) -> Any:
 
 
 def state_vector(system: TransitionSystem, suffix: str = "") -> StateVector:
-    """Fresh Z3 constants for one state: ``status[2]``, ``net[0][1].used[0]``, ..., each with ``suffix``."""
+    """Create the Z3 constants of one state, such as ``status[2]`` and ``net[0][1].used[0]``, each with ``suffix``."""
     values: dict[int, Translated] = {}
     for number in system.variable_cells:
         cell = system.cells[number]
