@@ -101,7 +101,7 @@ def test_simulate_and_graph(run, tmp_path):
 
 
 @pytest.mark.full
-def test_the_page_finds_what_conclave_finds(run, tmp_path, chromium):  # noqa: F811
+def test_the_page_agrees_with_the_checker(run, tmp_path, chromium):  # noqa: F811
     explore("./highest.py", n=2, losses=1).save(tmp_path / "page.html")
     chromium.open((tmp_path / "page.html").as_uri())
     told = {one["property"]: one for one in asked(chromium, "check", {})["verdicts"]}
@@ -120,7 +120,7 @@ def test_the_page_finds_what_conclave_finds(run, tmp_path, chromium):  # noqa: F
         (["hangs=1"], "needs a model"),
     ],
 )
-def test_what_needs_a_model_is_refused_in_a_line(run, words, offer):
+def test_features_that_need_a_model_are_refused_in_one_line(run, words, offer):
     status, text = run("run", "./highest.py", *words)
     assert status == 2 and offer in text and text.count("\n") == 1
 
@@ -220,7 +220,7 @@ def test_handlers_that_do_not_fit_are_refused():
         check(Votes, store_first=False)
 
 
-def test_validity_asks_a_leader_alone_or_beside_the_others():
+def test_validity_with_local_and_global_is_rightful():
     class Alone(Votes):
         def is_rightful(self):
             return self.me == 1

@@ -65,7 +65,7 @@ def line_of(mistake):
         ("threading.Event().wait()", "async def run"),
     ],
 )
-def test_clocks_chance_and_io_are_refused_even_if_the_actor_catches_everything(tmp_path, line, remedy):
+def test_clocks_randomness_and_io_are_refused_even_if_the_actor_catches_everything(tmp_path, line, remedy):
     mistake = refusal(written(tmp_path, f"try:\n    {line}\nexcept BaseException:\n    pass"))
     assert line_of(mistake) == line and remedy in mistake.remedy
 
@@ -123,7 +123,7 @@ def test_state_that_lies_to_an_invariant(tmp_path):
 
 
 @pytest.mark.full
-def test_state_may_leave_out_what_does_not_matter(tmp_path):
+def test_state_may_omit_irrelevant_attributes(tmp_path):
     run = check(written(tmp_path, "self.x += 1", body="def state(self):\n    return ()"), properties="uniqueness")
     assert run.holds and run.figures.states == 1 and "what state() returns" in run.notes[-1]
 
@@ -196,6 +196,6 @@ def test_a_step_that_does_not_end(tmp_path, monkeypatch):
 @pytest.mark.parametrize(
     ("step", "words"), [("self.x += 1", "x takes the most values. Bound it"), ("self.send(0, 'hi')", "room=2")]
 )
-def test_what_grows_forever_is_unknown(tmp_path, step, words):
+def test_an_infinite_state_space_is_unknown(tmp_path, step, words):
     verdict = check(written(tmp_path, step), properties="uniqueness", n=1).verdict("uniqueness")
     assert verdict.outcome.value == "unknown" and words in verdict.reason

@@ -158,7 +158,7 @@ VALUES = st.recursive(
 
 @settings(derandomize=True, deadline=None, max_examples=30)
 @given(VALUES, st.integers(0, 99))
-def test_what_is_encoded_comes_back_and_a_part_of_it_is_no_crash(value, at):
+def test_encoding_round_trips_and_truncation_is_no_crash(value, at):
     codec = Codec([Client])
     line = codec.encode(value)
     assert repr(codec.decode(line)) == repr(value) and line.count(b"\n") == 1

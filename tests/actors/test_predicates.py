@@ -123,7 +123,7 @@ def test_a_coroutine_that_is_never_awaited(tmp_path, header, call):
     assert line_at(warning.position) == call
 
 
-def test_an_awaited_coroutine_and_the_timers_of_run_are_no_mistake(tmp_path):
+def test_an_awaited_coroutine_and_the_timers_of_run_cause_no_warning(tmp_path):
     body = "def on_start(self): pass\nasync def win(self):\n    await self.sleep(1)\n    self.leader = self.me\n"
     assert not checked(tmp_path, f"{body}async def run(self):\n    await self.win()").warnings
 

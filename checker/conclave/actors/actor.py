@@ -1,4 +1,4 @@
-"""``Actor``: all that the author of an actor sees."""
+"""The public base class ``Actor``, and the view of all actors that invariants receive."""
 
 from __future__ import annotations
 
@@ -29,12 +29,12 @@ class Actor:
     leader: Any = None
     """The node that this one follows: ``me`` if it leads, None for nobody."""
     term: Any = 0
-    """Leaders of different terms may coexist."""
+    """The current term. Leaders of different terms may coexist."""
 
     claims: ClassVar[tuple[str, ...] | AllBut | None] = None
     """The properties of elections to check, as in ``Election``."""
     announces: ClassVar[bool] = True
-    """Whether the leader tells the others."""
+    """Whether the leader announces itself to the others."""
     needs_majority: ClassVar[bool] = False
     """Whether no leader is required while half of the nodes are down."""
     harmless: ClassVar[tuple[str, ...]] = ()
@@ -46,33 +46,33 @@ class Actor:
             if isinstance(value, Parameter | Parties):
                 setattr(cls, name, Declared(name, value))
 
-    # What happens to an actor.
+    # Handlers
 
     def on_start(self) -> None:
-        """The process starts."""
+        """Called when the process starts."""
 
     def on_restart(self) -> None:
-        """The process starts again after a crash."""
+        """Called when the process restarts after a crash."""
         self.on_start()
 
     def on_message(self, sender: int, message: Any) -> None:
-        """A message arrives for which ``run`` is not waiting."""
+        """Called for a message that ``run`` is not waiting for."""
 
     def on_timeout(self, timer: Any) -> None:
-        """A timer expires, once."""
+        """Called once when a timer expires."""
 
     def on_request(self, sender: int, request: Any) -> Any:
         """Return the reply to a ``request`` of another actor."""
         raise NotImplementedError(f"{type(self).__name__} gets a request: define on_request(self, sender, request)")
 
     async def run(self) -> None:
-        """A loop that begins after ``on_start`` or ``on_restart``. From one ``await`` to the next is one step."""
+        """The main loop, started after ``on_start`` or ``on_restart``. The code between two awaits is one step."""
 
-    # What it knows.
+    # Queries
 
     @property
     def me(self) -> int:
-        """Its number: nodes count from 0, and parties follow."""
+        """This actor's number. Nodes count from 0, and parties follow them."""
         return self._runtime.me
 
     @property
@@ -91,58 +91,58 @@ class Actor:
         return self._runtime.disk
 
     def suspects(self, j: int) -> bool:
-        """Whether the failure detector suspects ``j`` to be down."""
+        """Return whether the failure detector suspects that ``j`` is down."""
         return self._runtime.cast.member(j) != self.me and self._runtime.suspects(j)
 
     def now(self) -> int:
-        """The ticks on this process's own clock, which starts at the first call: only differences have a meaning."""
+        """Return the local clock in ticks. It starts at the first call, so only differences are meaningful."""
         return self._runtime.now()
 
-    # What it can do.
+    # Actions
 
     def send(self, target: int, message: Any) -> None:
         """Send a copy of a message."""
         self._runtime.send(self._runtime.cast.member(target), message)
 
     def set_timer(self, name: Hashable, ticks: int | None = None) -> None:
-        """Have ``on_timeout(name)`` called after so many ticks; without ticks, at any later time."""
+        """Call ``on_timeout(name)`` after ``ticks``, or at any later time if ``ticks`` is None."""
         self._runtime.set_timer(name, ticks)
 
     def cancel_timer(self, name: Hashable) -> None:
-        """Stop a timer, if it runs."""
+        """Cancel a timer if it is running."""
         self._runtime.cancel_timer(name)
 
     def choose(self, options: Iterable[T]) -> T:
-        """One of the options, at random. The checker tries all."""
-        listed = list(options)
-        if not listed:
+        """Return a random option. The checker explores all of them."""
+        choices = list(options)
+        if not choices:
             raise ValueError("choose() needs at least one option")
         if isinstance(options, set | frozenset):
-            listed.sort(key=repr)
-        return listed[self._runtime.choose(listed)]
+            choices.sort(key=repr)
+        return choices[self._runtime.choose(choices)]
 
     async def sleep(self, ticks: int | None = None) -> None:
-        """Wait so many ticks; without ticks, for any time."""
+        """Wait for ``ticks``, or for any time if ``ticks`` is None."""
         await self._runtime.sleep(ticks)
 
     async def receive(self, timeout: int | None = None) -> tuple[int, Any]:
-        """The sender and the next message. Raises ``TimeoutError`` after ``timeout`` ticks."""
+        """Return the sender and the next message. Raise ``TimeoutError`` after ``timeout`` ticks."""
         return await self._runtime.receive(timeout)
 
     async def request(self, target: int, request: Any, timeout: int | None = None) -> Any:
-        """What ``on_request`` of the target returns. Raises ``TimeoutError`` after ``timeout`` ticks."""
+        """Return the reply of the target's ``on_request``. Raise ``TimeoutError`` after ``timeout`` ticks."""
         return await self._runtime.request(self._runtime.cast.member(target), request, timeout)
 
-    # For the checker alone.
+    # Used only by the checker
 
     def is_within(self) -> bool:
-        """False in states that the search is not to enter, although the actor would: ``self.term <= 3``."""
+        """Bound the search: return False in states that it must not enter, as in ``self.term <= 3``."""
         return True
 
     def is_rightful(self, actors: Actors) -> bool:
-        """Whether the algorithm allows this node to lead: what *validity* asks of a leader.
+        """Return whether the algorithm allows this node to lead; *validity* requires this of every leader.
 
-        If it does not look at others, leave the parameter ``actors`` out: that is faster.
+        Omit the parameter ``actors`` if it is not needed, which makes checking faster.
         """
         return True
 
@@ -155,12 +155,12 @@ class Actor:
         return False
 
     def state(self) -> Any:
-        """For adapters: all that the actor's future depends on, besides disk, timers and ``run``. Default: all."""
+        """Return everything that the actor's future depends on, besides disk, timers and ``run``. For adapters."""
         return self
 
 
 class Declared:
-    """A parameter or a party in the body of an actor's class. An actor reads its value, or the party's number."""
+    """Descriptor for a parameter or party of an actor class. Instances read its value, or the party's number."""
 
     def __init__(self, name: str, declaration: Parameter | Parties) -> None:
         self.name, self.declaration = name, declaration
@@ -173,16 +173,16 @@ class Declared:
 
 
 class Actors:
-    """What an invariant sees. It iterates over the running nodes; ``actors[i]`` is None if ``i`` does not run.
+    """The argument of an invariant. Iteration yields the running nodes; ``actors[i]`` is None if ``i`` is down.
 
-    A party is an attribute: ``actors.store``. ``disks[i]`` is also there while ``i`` is down.
+    Parties are attributes, as in ``actors.store``. ``disks[i]`` is available even while ``i`` is down.
     """
 
     def __init__(self, runtimes: Sequence[Runtime]) -> None:
         self._runtimes, self._cast = runtimes, runtimes[0].cast
 
     def __iter__(self) -> Iterator[Any]:
-        return (one.actor for one in self._runtimes[: self._cast.n] if one.actor is not None)
+        return (runtime.actor for runtime in self._runtimes[: self._cast.n] if runtime.actor is not None)
 
     def __len__(self) -> int:
         return sum(1 for _ in self)
@@ -197,34 +197,33 @@ class Actors:
         return self[numbers] if isinstance(numbers, int) else [self[k] for k in numbers]
 
     def everybody(self) -> list[Any]:
-        """The running nodes and parties."""
-        return [one.actor for one in self._runtimes if one.actor is not None]
+        return [runtime.actor for runtime in self._runtimes if runtime.actor is not None]
 
     @property
     def disks(self) -> list[dict[Any, Any]]:
         """The disk of each node and party."""
-        return [one.disk for one in self._runtimes]
+        return [runtime.disk for runtime in self._runtimes]
 
 
-def defines(kind: type[Actor], name: str) -> bool:
-    """Whether a class has a method of its own in place of that of ``Actor``."""
-    method = getattr(kind, name)
+def defines(cls: type[Actor], name: str) -> bool:
+    """Return whether ``cls`` overrides a method of ``Actor``."""
+    method = getattr(cls, name)
     return callable(method) and not isinstance(method, type) and method is not getattr(Actor, name)
 
 
-def is_rightful_alone(kind: type[Actor]) -> bool:
-    """Whether a class has an ``is_rightful`` that takes no other actors."""
-    return defines(kind, "is_rightful") and kind.is_rightful.__code__.co_argcount == 1
+def is_rightful_alone(cls: type[Actor]) -> bool:
+    """Return whether ``cls`` has an ``is_rightful`` without the parameter ``actors``."""
+    return defines(cls, "is_rightful") and cls.is_rightful.__code__.co_argcount == 1
 
 
 def view_of(actor: Any) -> tuple[Any, Any, bool]:
-    """What the properties of an election read: the leader, the term, and whether it may lead as far as it can tell."""
+    """Return what the election properties read: the leader, the term, and the local ``is_rightful``."""
     leader = actor.leader
-    is_asked = leader == actor.me and is_rightful_alone(type(actor))
-    return leader, actor.term, not is_asked or truth_of(actor.is_rightful(), actor.is_rightful)
+    must_check = leader == actor.me and is_rightful_alone(type(actor))
+    return leader, actor.term, not must_check or truth_of(actor.is_rightful(), actor.is_rightful)
 
 
 def state_of(actor: Actor) -> Any:
-    """What ``state`` returns. Many actors have an attribute of that name instead."""
-    kind = type(actor)
-    return kind.state(actor) if defines(kind, "state") else actor
+    """Return the result of ``state()``, allowing for actors that use ``state`` as an attribute."""
+    cls = type(actor)
+    return cls.state(actor) if defines(cls, "state") else actor

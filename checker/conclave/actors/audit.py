@@ -1,7 +1,7 @@
-"""Tests for hidden state: live actors with other histories have to do what the tables say. They are no proofs.
+"""Tests for hidden state: actors that reach a state by different histories must behave as the tables say.
 
-The tables know each state by one history. So other ways into it are tried, then what can happen next; random runs of
-all actors together; and long runs of one, which repeat a loop many times if something unseen changes in it.
+The tables know each state by one history. The audit tries other paths into it followed by each known step, random runs
+of all actors, and long runs of one actor that repeat loops in which hidden state changes. It is not a proof.
 """
 
 from __future__ import annotations
@@ -25,26 +25,25 @@ from conclave.language.source_places import place_of_class, position_of
 from conclave.language.tables import PYTHON
 
 _WORK = 40_000
-"""What each of the three tests may take, in objects pictured, besides a part of what the tables took."""
+"""Snapshotted objects per test, in addition to a fraction of the work spent on the tables."""
 _SUSPICIOUS = 12
-"""So many times as much if states count as equal that differ."""
+"""Multiplies the budget once two equal states are known to differ in hidden parts."""
 _REPEATS = (3, 12, 70, 300, 1100)
 
 
 class Audit:
-    """Compares live actors with the tables of a model; a difference raises ``ModelMistake``."""
+    """Compares live actors with the tables of a model, and raises ``ModelMistake`` on a difference."""
 
     def __init__(self, tables: Tables) -> None:
         self._tables, self._behavior, self._random = tables, tables.behavior, Random(0)
         self._states = tables.numbering.states
         self._edges: dict[Local, list[Outcome]] = {}
         self._company: dict[Local, list[tuple[int, int]]] = {}
-        self._omits = any(defines(kind, "state") for kind in self._behavior.cast.kinds)
+        self._omits = any(defines(cls, "state") for cls in self._behavior.cast.kinds)
         self._differs = False
         self._allowance = _WORK + self._behavior.work // 12
 
     def run(self) -> None:
-        """Make all tests."""
         with PYTHON, silenced():
             self._behavior.check_unchanged()
             self._note_company()
@@ -54,9 +53,11 @@ class Audit:
             self._behavior.check_unchanged()
 
     def follow(self, moves: Sequence[tuple[Local, Outcome]]) -> None:
-        """Take the moves of a run with one live actor for each node and party, which has no other past."""
+        """Replay a run with one fresh live actor for each node and party."""
         with PYTHON, silenced(), ExitStack() as stack:
-            live = [stack.enter_context(closing(self._behavior.replay(one))) for one in self._tables.numbering.initial]
+            live = [
+                stack.enter_context(closing(self._behavior.replay(state))) for state in self._tables.numbering.initial
+            ]
             for local, outcome in moves:
                 self._compare(live[local.me], local, outcome)
 
@@ -65,11 +66,10 @@ class Audit:
 
     def _known(self, local: Local) -> list[Outcome]:
         if local not in self._edges:
-            self._edges[local] = [one for step in local.steps.values() for one in (*step.outcomes, *step.cuts)]
+            self._edges[local] = [outcome for step in local.steps.values() for outcome in (*step.outcomes, *step.cuts)]
         return self._edges[local]
 
     def _whole(self, process: Process) -> Hashable:
-        """A picture with what states leave out."""
         snapshot = Snapshot(self._behavior.shared.constants, type, is_ordered=True)
         try:
             return process.picture(snapshot, is_whole=True)
@@ -79,23 +79,23 @@ class Audit:
             self._behavior.work += snapshot.size
 
     def _other_histories(self) -> None:
-        """Breadth first over whole pictures: if there are few, each is compared in all that it can do."""
-        behavior, begun = self._behavior, self._behavior.work
-        waiting = deque((local, list[Move]()) for local in behavior.unborn)
+        """Search full snapshots breadth-first. If there are few, every step of each one is compared."""
+        behavior, start = self._behavior, self._behavior.work
+        queue = deque((local, list[Move]()) for local in behavior.unborn)
         seen: dict[Local, set[Hashable]] = {}
-        while waiting and behavior.work < begun + self._allowance + self._budget():
+        while queue and behavior.work < start + self._allowance + self._budget():
             keep_going()
-            local, history = waiting.popleft()
+            local, history = queue.popleft()
             for outcome in self._known(local):
                 with closing(behavior.replay(local, history)) as process:
                     self._compare(process, local, outcome)
                     if outcome.after is None or outcome.move is None:
                         continue
-                    pictures, picture = seen.setdefault(outcome.after, set()), self._whole(process)
-                    if picture not in pictures:
-                        self._differs |= bool(pictures)
-                        pictures.add(picture)
-                        waiting.append((outcome.after, [*history, outcome.move]))
+                    snapshots, snapshot = seen.setdefault(outcome.after, set()), self._whole(process)
+                    if snapshot not in snapshots:
+                        self._differs |= bool(snapshots)
+                        snapshots.add(snapshot)
+                        queue.append((outcome.after, [*history, outcome.move]))
 
     def _together(self) -> None:
         end = self._behavior.work + self._allowance
@@ -119,17 +119,17 @@ class Audit:
         visits: dict[Local, tuple[int, Hashable]] = {}
         for _ in range(self._random.choice((10, 40, 400))):
             edges = self._known(local)
-            onward = [one for one in edges if one.after is not None and one.after.is_running]
+            onward = [outcome for outcome in edges if outcome.after is not None and outcome.after.is_running]
             if not edges or self._behavior.work > end:
                 return
-            picture = self._whole(process)
-            at, before = visits.get(local, (0, picture))
-            if (before != picture or local in visits) and self._random.random() < (0.3 if before != picture else 0.02):
-                self._differs |= before != picture
+            snap = self._whole(process)
+            loop_start, before = visits.get(local, (0, snap))
+            if (before != snap or local in visits) and self._random.random() < (0.3 if before != snap else 0.02):
+                self._differs |= before != snap
                 for _ in range(self._random.choice(_REPEATS)):
-                    for one in path[at:] if self._behavior.work < end else ():
-                        self._compare(process, *one)
-            visits[local] = len(path), picture
+                    for edge in path[loop_start:] if self._behavior.work < end else ():
+                        self._compare(process, *edge)
+            visits[local] = len(path), snap
             outcome = self._random.choice(onward if onward and self._random.random() < 0.95 else edges)
             self._compare(process, local, outcome)
             if outcome.after is None:
@@ -141,23 +141,21 @@ class Audit:
         if expected.move is None:
             return
         self._behavior.work += 20
-        found = self._behavior.take(local, process, expected.move)
-        is_same = (found.move, found.after, found.sent) == (expected.move, expected.after, expected.sent)
-        is_same = (
-            is_same and dict(found.ticks) == dict(expected.ticks) and bool(found.failure) == bool(expected.failure)
-        )
+        got = self._behavior.take(local, process, expected.move)
+        is_same = (got.move, got.after, got.sent) == (expected.move, expected.after, expected.sent)
+        is_same = is_same and dict(got.ticks) == dict(expected.ticks) and bool(got.failure) == bool(expected.failure)
         step = self._behavior.step(local, expected.move.event)
-        if is_same and found.after is not None and process.actor is not None:
+        if is_same and got.after is not None and process.actor is not None:
             is_same = (
-                found.options == expected.options and (process.asks_detector or process.asks_clock) <= step.looks_around
+                got.options == expected.options and (process.asks_detector or process.asks_clock) <= step.looks_around
             )
         if not is_same:
             raise self._mistake(process, local, f"act differently on {_event_words(expected.move)}")
-        if self._omits and found.after in self._company and found.after is not None:
-            self._compare_answers(process, found.after)
+        if self._omits and got.after in self._company and got.after is not None:
+            self._compare_answers(process, got.after)
 
     def _note_company(self) -> None:
-        """For each state, some questions that were asked of it, by table and key."""
+        """Record for each state the (table, key) pairs of the predicate results that involve it."""
         for k, table in enumerate(self._tables.questions if self._omits else ()):
             for key in sorted(table.rows):
                 for local in self._tables.states_in(key):
@@ -165,7 +163,7 @@ class Audit:
 
     def _compare_answers(self, process: Process, local: Local) -> None:
         tables, (k, key) = self._tables, self._random.choice(self._company[local])
-        processes = [process if one is local else self._behavior.live(one) for one in tables.states_in(key)]
+        processes = [process if peer is local else self._behavior.live(peer) for peer in tables.states_in(key)]
         expected = tables.questions[k].rows[key]
         try:
             is_same = tables.answers(tables.asked[k], processes) == expected
@@ -174,21 +172,21 @@ class Audit:
         if not is_same:
             raise self._mistake(process, local, "differ for an invariant")
 
-    def _mistake(self, process: Process, local: Local, what: str) -> ModelMistake:
-        behavior, kind = self._behavior, self._behavior.cast.kinds[local.me]
+    def _mistake(self, process: Process, local: Local, symptom: str) -> ModelMistake:
+        behavior, cls = self._behavior, self._behavior.cast.kinds[local.me]
         behavior.shared.check()
         state = " ".join(f"{name}={value}" for name, value in behavior.parts(local).items())
-        told = f" ({state})" if 0 < len(state) < 200 else ""
-        problem = f"{behavior.cast.names[local.me]} has states that count as equal{told}, but {what}"
-        if not defines(kind, "state"):
+        detail = f" ({state})" if 0 < len(state) < 200 else ""
+        problem = f"{behavior.cast.names[local.me]} has states that count as equal{detail}, but {symptom}"
+        if not defines(cls, "state"):
             remedy = "if it depends on the order of a set, loop over sorted(...); else look for id(), a cache or C code"
-            return ModelMistake(problem, remedy, place_of_class(kind))
+            return ModelMistake(problem, remedy, place_of_class(cls))
         with closing(behavior.replay(local)) as first:
             before, now, shown = whole_parts(first), whole_parts(process), parts_of(first)
         names = [name for name in before | now if before.get(name) != now.get(name) and name not in (*shown, "leader")]
-        look = f"; look at {', '.join(names[:6])}" if names else ""
+        hint = f"; look at {', '.join(names[:6])}" if names else ""
         return ModelMistake(
-            problem, f"state() has to return all that the future depends on{look}", position_of(kind.state)
+            problem, f"state() has to return all that the future depends on{hint}", position_of(cls.state)
         )
 
 

@@ -1,4 +1,4 @@
-"""A library's blocking loop inside of ``run``, without a thread. It needs the package ``greenlet``."""
+"""Runs a library's blocking loop inside ``run``, using ``greenlet`` instead of a thread."""
 
 from __future__ import annotations
 
@@ -14,23 +14,23 @@ async def call_blocking(function: Callable[..., T], *arguments: Any) -> T:
     """Call a function that blocks only in ``block_on``: ``await call_blocking(election.run)``."""
     call = greenlet(function)
     try:
-        found = call.switch(*arguments)
+        value = call.switch(*arguments)
         while not call.dead:
             try:
-                found = await found
+                value = await value
             except Exception as error:
-                found = call.throw(error)
+                value = call.throw(error)
             else:
-                found = call.switch(found)
+                value = call.switch(value)
     finally:
         if not call.dead:
             call.throw()
-    result: T = found
+    result: T = value
     return result
 
 
 def block_on(awaitable: Awaitable[T]) -> T:
-    """Wait, inside of ``call_blocking``: a fake ``time.sleep`` is ``block_on(running().sleep(ticks))``."""
+    """Await from inside ``call_blocking``. For example, ``block_on(running().sleep(ticks))`` fakes ``time.sleep``."""
     parent = getcurrent().parent
     if parent is None:
         raise RuntimeError("block_on works only inside of a function that run awaits with call_blocking")

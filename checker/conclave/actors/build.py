@@ -1,4 +1,4 @@
-"""From a class of actors to a class of models, and from that, with parameters, to a model that fits what is known."""
+"""Builds a model class from an actor class, and binds it to parameters with tables of sufficient size."""
 
 from __future__ import annotations
 
@@ -40,15 +40,14 @@ _SORTS = {
     "crash_in_message": Sort.CUT_MESSAGE,
     "crash_in_timeout": Sort.CUT_TIMEOUT,
 }
-"""By the name of a method of ``ActorSystem``, what its rule looks up."""
+"""The kind of step that each rule of ``ActorSystem`` looks up."""
 _UNSET = "unset"
 _FEW = 10
-"""So many attributes are all shown."""
 _OF_FAULTS = {"crash": Sort.CRASH, "restart": Sort.RESTART}
 
 
 class _Binding(type):
-    """Calling a class of models gives an instance of a subclass, which has the tables of that configuration."""
+    """Instantiating a model class creates a subclass that holds the tables of that configuration."""
 
     def __call__(cls: Any, **parameters: Any) -> Any:
         given = {name: value for name, value in parameters.items() if name != SIZES}
@@ -59,58 +58,60 @@ class _Binding(type):
 
 
 @lru_cache(maxsize=16)
-def models_of(kinds: tuple[type[Actor], ...]) -> list[type[Model]]:
-    """The models of those classes of a file that are not the code of a party."""
-    parties = {one.actor for kind in kinds for one in declarations(kind).values() if isinstance(one, Parties)}
-    return [model_class(kind) for kind in kinds if kind not in parties]
+def models_of(classes: tuple[type[Actor], ...]) -> list[type[Model]]:
+    """Return the models of a file's actor classes, except for classes that implement a party."""
+    parties = {party.actor for cls in classes for party in declarations(cls).values() if isinstance(party, Parties)}
+    return [model_class(cls) for cls in classes if cls not in parties]
 
 
-def model_class(kind: type[Actor]) -> type[Model]:
-    """The class of models that checks a class of actors. Raises ``ModelMistake`` for a declaration that is none."""
+def model_class(cls: type[Actor]) -> type[Model]:
+    """Create the model class that checks an actor class. Raise ``ModelMistake`` for an invalid declaration."""
     body: dict[str, Any] = {
-        "__module__": kind.__module__,
-        "__doc__": kind.__doc__ or "",
-        "__qualname__": kind.__qualname__,
+        "__module__": cls.__module__,
+        "__doc__": cls.__doc__ or "",
+        "__qualname__": cls.__qualname__,
     }
-    declared = declarations(kind)
-    properties = list(_properties(kind, [one for one in declared.values() if isinstance(one, Parties)]))
-    own: dict[str, Any] = {name: _anew(one) if isinstance(one, Parties) else one for name, one in declared.items()}
-    own |= {name: _asking(k, mark, doc) for k, (name, mark, doc, _) in enumerate(properties, 1)}
-    for name, one in own.items():
-        if hasattr(ActorSystem, name) and not (isinstance(one, Parameter) and name in ActorSystem.declared_parameters):
-            place = declared[name].position if name in declared else place_of_class(kind)
+    declared = declarations(cls)
+    properties = list(_properties(cls, [item for item in declared.values() if isinstance(item, Parties)]))
+    attrs: dict[str, Any] = {
+        name: _anew(decl) if isinstance(decl, Parties) else decl for name, decl in declared.items()
+    }
+    attrs |= {name: _asking(k, mark, doc) for k, (name, mark, doc, _) in enumerate(properties, 1)}
+    for name, attr in attrs.items():
+        if hasattr(ActorSystem, name) and not (isinstance(attr, Parameter) and name in ActorSystem.declared_parameters):
+            place = declared[name].position if name in declared else place_of_class(cls)
             raise ModelMistake(f"the name {name} belongs to Conclave", "choose another", place)
         if isinstance(party := declared.get(name), Parties):
             party.check_name(name)
-    if kind.claims is not None or (properties and not _names_leader(kind)):
-        body["claims"] = kind.claims or ()
-    made: Any = _Binding(kind.__name__, (ActorSystem,), body | own)
-    made._root, made._kind, made._asked = made, kind, [question for *_, question in properties]
-    return made  # type: ignore[no-any-return]
+    if cls.claims is not None or (properties and not _names_leader(cls)):
+        body["claims"] = cls.claims or ()
+    model: Any = _Binding(cls.__name__, (ActorSystem,), body | attrs)
+    model._root, model._kind, model._asked = model, cls, [predicate for *_, predicate in properties]
+    return model  # type: ignore[no-any-return]
 
 
 def _anew(party: Parties) -> Parties:
-    """The same declaration without its place, by which the compiler would find the actor's class and read that."""
-    made = type(party)(party.title, party.count, party.crashes, party.restarts, party.actor)
-    made.position = None
-    return made
+    """Copy a declaration without its position, from which the compiler would find and read the actor class."""
+    copy = type(party)(party.title, party.count, party.crashes, party.restarts, party.actor)
+    copy.position = None
+    return copy
 
 
 def afresh(model: ActorSystem) -> ActorSystem:
-    """The same configuration as it is when it is first bound, except that Python need not take its steps again."""
-    of: Any = type(model)
+    """Bind the same configuration with a new numbering, reusing the steps that were already executed."""
+    model_type: Any = type(model)
     given = {name: model.parameters[name] for name in model.__given__}
-    return _bound(of._root, Numbering(model._tables.behavior), of._values, given, None)
+    return _bound(model_type._root, Numbering(model._tables.behavior), model_type._values, given, None)
 
 
-def _properties(kind: type[Actor], parties: Iterable[Parties]) -> Iterator[tuple[str, str, str, Question]]:
-    """The name, the mark, the docstring and the question of each property of a class and of its parties."""
+def _properties(cls: type[Actor], parties: Iterable[Parties]) -> Iterator[tuple[str, str, str, Question]]:
+    """Yield name, mark, docstring and predicate of each property of a class and of its parties."""
     names = set()
-    for owner in dict.fromkeys([kind, *(one.actor for one in parties)]):
+    for owner in dict.fromkeys([cls, *(party.actor for party in parties)]):
         for name in dict.fromkeys(name for base in reversed(owner.__mro__) for name in vars(base)):
             members = [vars(base)[name] for base in owner.__mro__ if name in vars(base)]
-            functions = [one.__func__ if isinstance(one, staticmethod | classmethod) else one for one in members]
-            marks = [mark for one in functions if inspect.isfunction(one) for mark in KINDS if hasattr(one, mark)]
+            functions = [m.__func__ if isinstance(m, staticmethod | classmethod) else m for m in members]
+            marks = [mark for f in functions if inspect.isfunction(f) for mark in KINDS if hasattr(f, mark)]
             if not marks or not inspect.isfunction(function := functions[0]):
                 continue
             if marks[0] not in (INVARIANT, REACHABLE):
@@ -121,36 +122,36 @@ def _properties(kind: type[Actor], parties: Iterable[Parties]) -> Iterator[tuple
                 raise ModelMistake(f"the property {name} takes other arguments", remedy, position_of(function))
             title = f"{owner.__name__.lower()}_{name}" if name in names else name
             names.add(name)
-            question = question_of(function, owner, owner is not kind, all if marks[0] == INVARIANT else any)
-            yield title, marks[0], inspect.getdoc(function) or "", question
+            predicate = question_of(function, owner, owner is not cls, all if marks[0] == INVARIANT else any)
+            yield title, marks[0], inspect.getdoc(function) or "", predicate
 
 
-def _asking(question: int, mark: str, doc: str) -> Callable[[ActorSystem], bool]:
+def _asking(index: int, mark: str, doc: str) -> Callable[[ActorSystem], bool]:
     def holds(self: ActorSystem) -> bool:
-        return self._answer(question, 0)
+        return self._answer(index, 0)
 
     def fails(self: ActorSystem) -> bool:
-        return not self._answer(question, 0)
+        return not self._answer(index, 0)
 
     holds.__doc__ = fails.__doc__ = doc
     setattr(holds, NEGATION, fails)
     return put_mark(holds, mark, True)
 
 
-def _names_leader(kind: type[Actor]) -> bool:
-    """Whether the word is anywhere in the files of a class; if they cannot be read, it may be."""
+def _names_leader(cls: type[Actor]) -> bool:
+    """Return whether "leader" occurs in the source files of a class; True if they cannot be read."""
     try:
-        modules = {inspect.getmodule(base) for base in kind.__mro__[:-1] if base is not Actor}
+        modules = {inspect.getmodule(base) for base in cls.__mro__[:-1] if base is not Actor}
         return any(module is None or "leader" in inspect.getsource(module) for module in modules)
     except (OSError, TypeError):
         return True
 
 
-def _values(of: Any, parameters: Mapping[str, Any]) -> dict[str, Any]:
-    """The value of each parameter; raises ``UsageError`` as ``Model`` does."""
-    values = parameter_values(of, {name: one for name, one in parameters.items() if name != SIZES})
+def _values(model_type: Any, parameters: Mapping[str, Any]) -> dict[str, Any]:
+    """Return the value of each parameter. Raise ``UsageError`` as ``Model`` does."""
+    values = parameter_values(model_type, {name: argument for name, argument in parameters.items() if name != SIZES})
     for name, value in values.items():
-        if hasattr(of.declared_parameters[name], "for_each") and not isinstance(value, tuple):
+        if hasattr(model_type.declared_parameters[name], "for_each") and not isinstance(value, tuple):
             values[name] = (value,) * values["n"]
     if values["hangs"]:
         raise UsageError("hangs= needs a model, in which rules say may_hang=True; an actor pauses as a whole: pauses=")
@@ -163,47 +164,47 @@ def _values(of: Any, parameters: Mapping[str, Any]) -> dict[str, Any]:
     return values
 
 
-def _behavior(of: Any, values: dict[str, Any]) -> Behavior:
-    cast = cast_of(of._kind, values)
-    for kind in dict.fromkeys(cast.kinds):
-        check_predicates(kind)
-    return Behavior(cast, [bool(values["crashes"])] * cast.n + [bool(most) for _, most in _parties(cast)])
+def _behavior(model_type: Any, values: dict[str, Any]) -> Behavior:
+    config = cast_of(model_type._kind, values)
+    for cls in dict.fromkeys(config.kinds):
+        check_predicates(cls)
+    return Behavior(config, [bool(values["crashes"])] * config.n + [bool(limit) for _, limit in _parties(config)])
 
 
-def _parties(cast: Cast) -> list[tuple[int, int]]:
-    """For each party, the number of its declaration and how often these may crash."""
+def _parties(config: Cast) -> list[tuple[int, int]]:
+    """Return for each party the index of its declaration and that declaration's crash limit."""
     return [
-        (k, number_of(party, "crashes", cast.as_model))
-        for k, party in enumerate(cast.parties.values())
-        for _ in range(number_of(party, "count", cast.as_model))
+        (k, number_of(party, "crashes", config.as_model))
+        for k, party in enumerate(config.parties.values())
+        for _ in range(number_of(party, "count", config.as_model))
     ]
 
 
 def _bound(root: Any, numbering: Numbering, values: dict[str, Any], given: dict[str, Any], sizes: Any) -> ActorSystem:
     sizes = dict(sizes or {})
     sizes.setdefault("net", _first_capacity(numbering, values))
-    cast, kind = numbering.behavior.cast, root._kind
-    questions = [(partial(rightful, cast.n), cast.n), *((question, 1) for question in root._asked)]
-    tables = Tables(numbering, sizes.get(TABLES.name, FIRST), questions)
+    config, cls = numbering.behavior.cast, root._kind
+    predicates = [(partial(rightful, config.n), config.n), *((predicate, 1) for predicate in root._asked)]
+    tables = Tables(numbering, sizes.get(TABLES.name, FIRST), predicates)
     shape = tables.shape
     constants = {
         "tables": tables,
         "values": values,
         "types": _types(tables),
         "initial": [numbering.numbers[local] for local in numbering.initial],
-        "size": cast.size,
+        "size": config.size,
         "states": shape.states,
         **{name: getattr(tables, name) for name in ("steps", "views", "pairs", "prefixes", "questions", "clock")},
         **{name: tuple(getattr(tables, name)) for name in ("radices", "posts", "folds", "awaited", "watched")},
         "ticking": tuple(timer in shape.timed for timer in range(shape.timers)),
         "waiting": tuple(timer in shape.untimed for timer in range(shape.timers)),
-        "has_bound": any(defines(one, "is_within") for one in cast.kinds),
-        "is_rightful_alone": is_rightful_alone(kind),
-        "has_rightful": defines(kind, "is_rightful"),
-        "announces": bool(kind.announces),
-        "needs_majority": bool(kind.needs_majority),
-        "party_kinds": tuple(k for k, _ in _parties(cast)),
-        "party_crashes": tuple(most for _, most in _parties(cast)),
+        "has_bound": any(defines(member_class, "is_within") for member_class in config.kinds),
+        "is_rightful_alone": is_rightful_alone(cls),
+        "has_rightful": defines(cls, "is_rightful"),
+        "announces": bool(cls.announces),
+        "needs_majority": bool(cls.needs_majority),
+        "party_kinds": tuple(k for k, _ in _parties(config)),
+        "party_crashes": tuple(limit for _, limit in _parties(config)),
     }
     body = {f"_{name}": value for name, value in constants.items()}
     body |= {name: getattr(root, name) for name in ("__module__", "__doc__", "__qualname__")}
@@ -215,7 +216,7 @@ def _bound(root: Any, numbering: Numbering, values: dict[str, Any], given: dict[
 
 
 def _first_capacity(numbering: Numbering, values: Mapping[str, Any]) -> int:
-    """A guess. Random runs seldom fill a link as far as the worst run does; in a bag, each place is code of its own."""
+    """Guess the link capacity. Random runs underestimate it, but each slot of a bag costs compiled code."""
     longest = numbering.longest_link
     guess = min(longest + (1 if values["order"] is ANY else 4), 16)
     return int(min(guess, values["room"] or guess) + max(values["duplicates"], 0))
@@ -223,31 +224,31 @@ def _first_capacity(numbering: Numbering, values: Mapping[str, Any]) -> int:
 
 def _types(tables: Tables) -> dict[str, NumberedType]:
     numbering, shape, behavior = tables.numbering, tables.shape, tables.behavior
-    cast = behavior.cast
+    config = behavior.cast
 
     def parts(number: int) -> dict[str, str]:
         return behavior.parts(numbering.states[number])
 
-    def usual(number: int) -> dict[str, str]:
-        """Of an actor with many attributes, what it starts with: only the rest is worth telling."""
+    def defaults(number: int) -> dict[str, str]:
+        """Return the initial attributes of an actor that has many; only deviations from them are shown."""
         first = next(
-            (one for one in numbering.states if one.me == numbering.states[number].me and one.is_running), None
+            (local for local in numbering.states if local.me == numbering.states[number].me and local.is_running), None
         )
         return {} if first is None or len(behavior.parts(first)) <= _FEW else behavior.parts(first)
 
     def state(number: int) -> str:
         if number >= len(numbering.states):
             return "?"
-        told = [f"{name}={value}" for name, value in parts(number).items() if usual(number).get(name) != value]
+        shown = [f"{name}={value}" for name, value in parts(number).items() if defaults(number).get(name) != value]
         if not numbering.states[number].is_running:
-            return f"<{' '.join(['not running', *told])}>"
-        return f"<{' '.join([*told, '...'] if usual(number) else told)}>"
+            return f"<{' '.join(['not running', *shown])}>"
+        return f"<{' '.join([*shown, '...'] if defaults(number) else shown)}>"
 
     def changes(old: int, new: int) -> list[tuple[str, str, str]]:
         before, after = parts(old), parts(new)
-        plain = usual(old) if numbering.states[old].is_running != numbering.states[new].is_running else {}
-        found = [(name, before.get(name, _UNSET), after.get(name, _UNSET)) for name in before | after]
-        return [(name, x, y) for name, x, y in found if x != y and {x, y} != {_UNSET, plain.get(name)}]
+        omitted = defaults(old) if numbering.states[old].is_running != numbering.states[new].is_running else {}
+        triples = [(name, before.get(name, _UNSET), after.get(name, _UNSET)) for name in before | after]
+        return [(name, x, y) for name, x, y in triples if x != y and {x, y} != {_UNSET, omitted.get(name)}]
 
     def message(number: int) -> str:
         return message_words(numbering.messages[number].value) if number < len(numbering.messages) else "?"
@@ -256,8 +257,8 @@ def _types(tables: Tables) -> dict[str, NumberedType]:
         return message_words(numbering.timers[number]) if number < len(numbering.timers) else "none"
 
     return {
-        **{sort.name: NumberedType(0, max(shape.ways[sort] - 1, 0), str, is_told=False) for sort in Sort},
-        "members": NumberedType(0, cast.size - 1, lambda i: str(i) if i < cast.n else cast.names[i]),
+        **{kind.name: NumberedType(0, max(shape.ways[kind] - 1, 0), str, is_told=False) for kind in Sort},
+        "members": NumberedType(0, config.size - 1, lambda i: str(i) if i < config.n else config.names[i]),
         "states": NumberedType(0, shape.states - 1, state, changes),
         "messages": NumberedType(0, shape.messages - 1, message),
         "timers": NumberedType(0, shape.timers - 1, timer),
@@ -265,50 +266,50 @@ def _types(tables: Tables) -> dict[str, NumberedType]:
 
 
 def _fitted(rule: Rule, model: ActorSystem) -> Rule | None:
-    """A rule of ``ActorSystem`` as these actors have it, at the author's line; None if they have no such step."""
-    sort, shape = _SORTS.get(rule.name), model._tables.shape
-    if sort is None:
+    """Adapt a rule of ``ActorSystem`` to these actors and to the user's source. Return None if it is unused."""
+    step_kind, shape = _SORTS.get(rule.name), model._tables.shape
+    if step_kind is None:
         return None if rule.name == "delay" and not model.delays else rule
     timers = {"on_timed": shape.timed, "on_untimed": shape.untimed}
-    if not shape.ways[sort] or not timers.get(rule.name, True):
+    if not shape.ways[step_kind] or not timers.get(rule.name, True):
         return None
-    if shape.ways[sort] == 1:
+    if shape.ways[step_kind] == 1:
         rule = replace(rule, parameters=rule.parameters[:-1])
     if rule.name == ("on_timed" if model._tables.numbering.shape(FIRST).timed else "on_untimed"):
         rule = replace(rule, name="on_timeout")
-    if sort is Sort.MESSAGE and not rule.may_never_come:
+    if step_kind is Sort.MESSAGE and not rule.may_never_come:
         rule = replace(rule, timing=Timing.PROMPT)
-    if sort >= Sort.CUT_START:
+    if step_kind >= Sort.CUT_START:
         is_bounded = UNLIMITED not in (model.crashes, *model._party_crashes)
         rule = replace(rule, kind=RuleKind.FAULT, fairness=Fairness.NONE, is_bounded=is_bounded)
-    kind = model._tables.behavior.cast.kinds[0]
-    name = next((one for one in (f"on_{sort.kind.name.lower()}", "run") if defines(kind, one)), "")
-    handler = inspect.unwrap(getattr(kind, name)) if name else None
+    cls = model._tables.behavior.cast.kinds[0]
+    name = next((method for method in (f"on_{step_kind.kind.name.lower()}", "run") if defines(cls, method)), "")
+    handler = inspect.unwrap(getattr(cls, name)) if name else None
     if not inspect.isfunction(handler):
         return replace(rule, position=None)
     return replace(rule, position=position_of(handler), handler=handler)
 
 
 def outcome_of(model: ActorSystem, rule: Rule, step: Step, before: State) -> tuple[Local, Outcome] | None:
-    """The state of the actor that takes a step of a run, and what it does; None for a step of the environment."""
-    sort = (_SORTS | _OF_FAULTS).get(getattr(rule.function, "__name__", ""))
-    if sort is None:
+    """Return the acting actor's state and the outcome of a step; None for a step of the environment."""
+    step_kind = (_SORTS | _OF_FAULTS).get(getattr(rule.function, "__name__", ""))
+    if step_kind is None:
         return None
-    given = {one.name: one.value for one in step.arguments}
+    given = {argument.name: argument.value for argument in step.arguments}
     model.load(before)
-    what = given.get("message", given.get("timer", 0))
-    key = model._key(step.arguments[0].value, sort, what, given.get("sender", 0), given.get("way", 0))
+    payload = given.get("message", given.get("timer", 0))
+    key = model._key(step.arguments[0].value, step_kind, payload, given.get("sender", 0), given.get("way", 0))
     local, outcome = model._tables.outcome(key)
     return None if outcome is None else (local, outcome)
 
 
 def output_of(model: ActorSystem, rule: Rule, step: Step, before: State, number: int) -> tuple[str, ...]:
-    """What an actor chooses, prints and raises in a step; the first one also has what was printed before it."""
-    numbering, found = model._tables.numbering, outcome_of(model, rule, step, before)
+    """Return what an actor chooses, prints and raises in a step. Step 1 includes the output of silent starts."""
+    numbering, result = model._tables.numbering, outcome_of(model, rule, step, before)
     early = [
         f"{line} ({numbering.behavior.cast.names[local.me]}, at its start)"
         for local in (numbering.initial if number == 1 else ())
         if local.parent is not None and local.move is not None
         for line in numbering.behavior.step(local.parent, local.move.event).outcomes[0].output
     ]
-    return (*early, *(found[1].output if found else ()))
+    return (*early, *(result[1].output if result else ()))

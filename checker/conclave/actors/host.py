@@ -1,7 +1,7 @@
-"""An actor on a real network: asyncio, a TCP connection to each other actor, and a file as its disk.
+"""Runs an actor on a real network, with asyncio, a TCP connection to each peer, and a file as its disk.
 
-It keeps what the checker assumes: a step is not interrupted, the disk is durable before a later message leaves, and
-the messages of a link stay in order. Nothing is encrypted or authenticated.
+The host upholds the checker's assumptions: steps are atomic, disk writes are durable before later messages leave, and
+links are FIFO. Nothing is encrypted or authenticated.
 """
 
 from __future__ import annotations
@@ -23,24 +23,23 @@ from conclave.base.errors import UsageError
 Address = tuple[str, int]
 
 MOST_BYTES = 1 << 20
-"""The longest message."""
 _BACKLOG = 1000
-"""Messages that may wait for one link; further ones are lost."""
+"""Maximum number of queued messages per link; further ones are dropped."""
 _SILENCE = 5
-"""Ticks without a sign of life after which another actor is suspected."""
+"""A peer is suspected after this many ticks without a message or heartbeat."""
 
 log = logging.getLogger("conclave")
 
 
 class Host(Runtime):
-    """Runs one node or party. addresses: of all. tick, patience (for the others, at first): in seconds."""
+    """Runs one node or party. ``tick`` and ``patience`` (the initial wait for peers) are in seconds."""
 
     def __init__(
-        self, cast: Cast, me: int, addresses: Sequence[Address], file: Path, tick: float, patience: float
+        self, config: Cast, me: int, addresses: Sequence[Address], file: Path, tick: float, patience: float
     ) -> None:
-        self._codec, self._file = Codec(set(cast.kinds)), file
+        self._codec, self._file = Codec(set(config.kinds)), file
         self._addresses, self._tick, self._patience = addresses, tick, patience
-        super().__init__(cast, me, self._load())
+        super().__init__(config, me, self._load())
         self._timers: dict[Hashable, asyncio.TimerHandle] = {}
         self._outboxes = [asyncio.Queue[bytes](_BACKLOG) for _ in addresses]
         self._connected = [asyncio.Event() for _ in addresses]
@@ -53,19 +52,19 @@ class Host(Runtime):
         self.end_request(is_answered=True)
 
     async def run(self) -> None:
-        """Until it is cancelled, or a handler raises: that is raised here."""
+        """Run until cancelled. An exception in a handler is re-raised here."""
         self._loop = asyncio.get_running_loop()
         host, port = self._addresses[self.me]
         try:
             server = await asyncio.start_server(self._listen, host, port, limit=MOST_BYTES)
-        except OSError as problem:
-            raise UsageError(f"cannot listen on {host}:{port}: {problem.strerror}; choose another port") from None
+        except OSError as error:
+            raise UsageError(f"cannot listen on {host}:{port}: {error.strerror}; choose another port") from None
         log.info("%s listens on %s:%d", self.cast.names[self.me], host, port)
         links = [asyncio.create_task(self._link(j)) for j in range(self.cast.size)]
         try:
-            if self._saved is None:  # as under the checker, nothing is lost because its receiver starts a little later
+            if self._saved is None:  # as in the model, no message is lost just because its receiver starts late
                 with suppress(TimeoutError):
-                    await asyncio.wait_for(asyncio.gather(*(one.wait() for one in self._connected)), self._patience)
+                    await asyncio.wait_for(asyncio.gather(*(event.wait() for event in self._connected)), self._patience)
             self._heard = [self._loop.time()] * self.cast.size
             self._step(self.start, self._saved is not None)
             self._has_started.set()
@@ -90,19 +89,19 @@ class Host(Runtime):
         try:
             handler(*arguments)
             self._save()
-        except Exception as failure:  # half a step has been taken: only a crash makes that harmless
+        except Exception as failure:  # the step is half done, which only a crash makes harmless
             self._failure = failure
             self._has_failed.set()
             return
         assert self.actor is not None
         if (now := (self.actor.leader, self.actor.term)) != self._told:
             leader, term = self._told = now
-            does = (
+            status = (
                 "leads" if leader == self.me else "knows of no leader" if leader is None else f"follows node {leader}"
             )
-            log.info("%s %s%s", self.cast.names[self.me], does, f" in term {term}" if term else "")
+            log.info("%s %s%s", self.cast.names[self.me], status, f" in term {term}" if term else "")
 
-    # The disk.
+    # Disk
 
     def _load(self) -> dict[Any, Any]:
         try:
@@ -110,8 +109,8 @@ class Host(Runtime):
             disk = self._codec.decode(self._saved)
         except FileNotFoundError:
             self._saved, disk = None, {}
-        except (OSError, Malformed) as problem:
-            raise UsageError(f"the disk {self._file} cannot be read: {problem}") from None
+        except (OSError, Malformed) as error:
+            raise UsageError(f"the disk {self._file} cannot be read: {error}") from None
         if not isinstance(disk, dict) or not self._file.parent.is_dir():
             raise UsageError(f"{self._file} cannot be the disk of an actor: name a new file in a folder that exists")
         return disk
@@ -133,7 +132,7 @@ class Host(Runtime):
             os.close(folder)
         self._saved = data
 
-    # The network. A line is [sender, message], or [sender] as a sign of life.
+    # Network. Each line is [sender, message], or [sender] as a heartbeat.
 
     def send(self, target: int, message: Any) -> None:
         line = self._codec.encode([self.me, message])
@@ -146,7 +145,7 @@ class Host(Runtime):
             self._outboxes[target].put_nowait(line)
 
     async def _link(self, target: int) -> None:
-        """Pass on what is sent to one actor. While that is down, it is lost."""
+        """Forward the outbox of one peer. Messages are dropped while that peer is down."""
         outbox, line = self._outboxes[target], b""
         while True:
             with suppress(OSError):
@@ -161,7 +160,7 @@ class Host(Runtime):
                         with suppress(TimeoutError):
                             async with asyncio.timeout(self._tick):
                                 line = await outbox.get()
-                    continue  # it may be back already
+                    continue  # the peer may already be back
                 finally:
                     writer.close()
             line = b""
@@ -177,11 +176,11 @@ class Host(Runtime):
             while not self._has_failed.is_set():
                 try:
                     line = await reader.readuntil()
-                except asyncio.LimitOverrunError as problem:
+                except asyncio.LimitOverrunError as error:
                     if not is_too_long:
                         log.warning("dropped a message of more than %d bytes", MOST_BYTES)
                     is_too_long = True
-                    await reader.readexactly(problem.consumed)
+                    await reader.readexactly(error.consumed)
                     continue
                 if not is_too_long:
                     self._arrive(line)
@@ -196,13 +195,13 @@ class Host(Runtime):
                     self._heard[sender] = self._loop.time()
                 case _:
                     raise Malformed("it is not [sender, message]")
-        except Malformed as problem:
-            log.warning("dropped a malformed message: %s", problem)
+        except Malformed as error:
+            log.warning("dropped a malformed message: %s", error)
             return
         if message:
             self._step(self.deliver, int(sender), message[0])
 
-    # What else an actor gets.
+    # Timers, choices and clock
 
     def start_timer(self, name: Hashable, ticks: int | None) -> None:
         self.cancel_timer(name)

@@ -1,7 +1,7 @@
-"""Which lines of the author's actors the reachable steps run.
+"""Line coverage of the user's actors by reachable steps.
 
-A step is traced when Python first takes it. Random walks take some that no run may reach, so its lines count only
-once the search asks for it. A function whose lines all count is not traced any further.
+A step is traced when it is first executed. Random walks may execute unreachable steps, so a step's lines count only
+once the search looks it up. A fully covered function is no longer traced.
 """
 
 from __future__ import annotations
@@ -18,15 +18,15 @@ T = TypeVar("T")
 Line = tuple[str, int]
 
 
-def own_functions(kind: type) -> list[Any]:
+def own_functions(cls: type) -> list[Any]:
     """Return the functions in the body of a class, unless the class belongs to Conclave or to a library."""
-    members = (getattr(member, "__func__", None) or getattr(member, "fget", member) for member in vars(kind).values())
+    members = (getattr(member, "__func__", None) or getattr(member, "fget", member) for member in vars(cls).values())
     functions = [inspect.unwrap(member) for member in members if inspect.isfunction(member)]
     return [
         function
         for function in functions
         if inspect.isfunction(function)
-        and function.__code__.co_qualname.startswith(f"{kind.__qualname__}.")
+        and function.__code__.co_qualname.startswith(f"{cls.__qualname__}.")
         and not is_tool(function.__code__.co_filename)
         and not function.__code__.co_filename.startswith((*LIBRARIES, "<"))
     ]
@@ -41,16 +41,16 @@ def lines_of(code: CodeType) -> set[int]:
 class LineTracer:
     """Collects the lines that steps run in some classes."""
 
-    def __init__(self, kinds: Iterable[type]) -> None:
+    def __init__(self, classes: Iterable[type]) -> None:
         self.reached: set[Line] = set()
         self.is_complete = True
         """False if a step ran that could not be traced."""
         self.has_restarts = self.has_suspicions = False
-        """Whether a reachable step is a restart, and whether the detector suspects a node in one."""
-        self._files = {function.__code__.co_filename for kind in kinds for function in own_functions(kind)}
+        """Whether any reachable step is a restart, and whether any has a suspicion."""
+        self._files = {function.__code__.co_filename for cls in classes for function in own_functions(cls)}
         self._codes: list[CodeType] = []
         self._pending: dict[int, set[Line]] = {}
-        """By ``id`` of a code object that is kept in ``_codes``, its lines that are not reached yet."""
+        """The unreached lines of each code object, by ``id``. ``_codes`` keeps the objects alive."""
         self._seen: set[Line] = set()
 
     def traced(self, function: Callable[..., T], *arguments: Any) -> T:
@@ -82,8 +82,8 @@ class LineTracer:
         code = frame.f_code
         pending = self._pending.get(id(code))
         if pending is None:
-            is_own = code.co_filename in self._files
-            lines = {(code.co_filename, line) for _, _, line in code.co_lines() if line} if is_own else set()
+            is_user_code = code.co_filename in self._files
+            lines = {(code.co_filename, line) for _, _, line in code.co_lines() if line} if is_user_code else set()
             pending = self._pending[id(code)] = lines - self.reached
             self._codes.append(code)
             if code.co_name == "call_blocking":  # Python does not announce the frames that a greenlet resumes

@@ -1,7 +1,7 @@
-"""What actors do by themselves: their states, and what comes of an event in a state. Python takes each such step once.
+"""The local transition system of each actor, built on demand by executing each step once in Python.
 
-An actor is never copied. It is brought into a state by a replay of the moves that first led there, which also tests
-that it is deterministic. Nothing here knows of other actors, of links or of the engines.
+Actors are never copied. A state is restored by replaying the moves that first reached it, which also tests for
+determinism. This module knows nothing about other actors, links or engines.
 """
 
 from __future__ import annotations
@@ -32,17 +32,17 @@ from conclave.language.source_places import is_tool, place_of_class, position_of
 from conclave.language.tables import PYTHON
 
 MOST_CHOICES = 256
-"""The most ways in which one step may go."""
 _OUTPUT_LINES = 40
 _FIRST_STEPS = 100
-"""After each of so many steps, shared data is looked at; later, only as often as takes a part of the time."""
+"""Shared data is checked after each of the first steps, and later within a fixed share of the work."""
 
 
 @dataclass(eq=False)
 class Local:
-    """A state of one node or party. It was first reached by ``move`` from ``parent``, after ``depth`` moves.
+    """A state of one node or party, first reached by ``move`` from ``parent`` after ``depth`` moves.
 
-    size: how many objects it consists of. timers: those that run, and whether each counts ticks.
+    size: the number of objects in it.
+    timers: the running timers, each with whether it counts ticks.
     """
 
     me: int
@@ -59,19 +59,20 @@ class Local:
     steps: dict[Event, Step] = field(default_factory=dict)
 
     def history(self) -> list[Move]:
-        """The moves that lead here."""
-        moves, at = [], self
-        while at.parent is not None and at.move is not None:
-            moves.append(at.move)
-            at = at.parent
+        moves, state = [], self
+        while state.parent is not None and state.move is not None:
+            moves.append(state.move)
+            state = state.parent
         return moves[::-1]
 
 
 class Outcome(NamedTuple):
-    """What comes of a move, or of none. after: None if the actor fails, or leaves its bound.
+    """The result of a move.
 
-    ticks: the timers that are set. options: how many each ``choose`` had. lines: those that it runs, unless they were
-    known to be reached.
+    after: the successor; None if the actor raises an exception or leaves its bound.
+    ticks: the timers that are set.
+    options: the number of options of each ``choose``.
+    lines: the executed lines that were not yet known to be reached.
     """
 
     move: Move | None
@@ -84,32 +85,32 @@ class Outcome(NamedTuple):
     lines: tuple[Line, ...] = ()
 
     def is_idle(self, before: Local) -> bool:
-        """Whether a timer expires to no effect, as one does that polls: that is no step."""
+        """Return whether a timer expired without effect, as in polling. That is not a step."""
         is_timeout = self.move is not None and self.move.event.kind is Kind.TIMEOUT
         return is_timeout and self.after is before and not self.sent and not self.ticks
 
 
 class Step(NamedTuple):
-    """What can come of an event: an outcome for each way to choose, and ``cuts``, those with a crash on the way."""
+    """The outcomes of an event: one for each sequence of choices, and in ``cuts`` those with a mid-step crash."""
 
     outcomes: tuple[Outcome, ...]
     cuts: tuple[Outcome, ...]
     asks_detector: bool
     looks_around: bool
-    """Whether it asks the detector or the clock."""
+    """Whether the handler reads the failure detector or the clock."""
 
 
 class Behavior:
-    """All that is known of the actors of a cast. may_crash: for each, whether a crash may cut its steps short."""
+    """The local states and steps found so far. ``may_crash`` tells for each actor whether it can crash mid-step."""
 
-    def __init__(self, cast: Cast, may_crash: Sequence[bool]) -> None:
-        self.cast, self.may_crash = cast, may_crash
-        self.shared = SharedData(set(cast.kinds))
+    def __init__(self, config: Cast, may_crash: Sequence[bool]) -> None:
+        self.cast, self.may_crash = config, may_crash
+        self.shared = SharedData(set(config.kinds))
         self.watch = Watch(self.shared)
-        self.tracer = LineTracer(set(cast.kinds))
+        self.tracer = LineTracer(set(config.kinds))
         self.states: dict[Hashable, Local] = {}
         self.work = 0
-        """Objects pictured so far: a measure of effort that does not depend on the machine."""
+        """Number of objects snapshotted so far, a machine-independent measure of effort."""
         self.makes_requests = False
         self.dropped_coroutines: dict[str, Position | None] = {}
         self.bound_answers: dict[type[Actor], bool] = {}
@@ -119,40 +120,40 @@ class Behavior:
         self._parts: dict[Local, dict[str, str]] = {}
         self._awaits: dict[Hashable, bool] = {}
         self._steps = self._checked_at = 0
-        self.unborn = [self._local(Process(cast, me), None, None) for me in range(cast.size)]
+        self.unborn = [self._local(Process(config, me), None, None) for me in range(config.size)]
         weakref.finalize(self, _close_all, self._live)
 
     def step(self, local: Local, event: Event) -> Step:
-        """What can come of an event. Raises ``ModelMistake`` where the code does what cannot be checked."""
+        """Return the outcomes of an event. Raise ``ModelMistake`` if the code does something uncheckable."""
         if event.now > self.cast.values["last_tick"]:
             return Step((Outcome(None, None),), (), False, True)
         plain = event._replace(suspected=0, now=0)
-        found = local.steps.get(plain)
-        if found is None or found.looks_around:
-            found = local.steps.get(event)
-        if found is None:
+        outcomes = local.steps.get(plain)
+        if outcomes is None or outcomes.looks_around:
+            outcomes = local.steps.get(event)
+        if outcomes is None:
             with PYTHON, silenced() as output, noting_dropped_coroutines(self.dropped_coroutines):
-                found = self._step(local, event, output)
-            local.steps[event if found.looks_around else plain] = found
-        return found
+                outcomes = self._step(local, event, output)
+            local.steps[event if outcomes.looks_around else plain] = outcomes
+        return outcomes
 
     def _step(self, local: Local, event: Event, output: Any) -> Step:
         outcomes: list[Outcome] = []
         cuts: dict[Hashable, Outcome] = {}
-        waiting, asks_detector, asks_clock = [Move(event)], False, False
-        for move in waiting:
+        moves, reads_detector, reads_clock = [Move(event)], False, False
+        for move in moves:
             with closing(self.replay(local)) as process:
                 self._demand_same(local, process)
                 output.seek(0), output.truncate()
                 outcome = self.take(local, process, move, output)._replace(lines=self.tracer.new_lines())
-                asks_detector |= process.asks_detector
-                asks_clock |= process.asks_clock
+                reads_detector |= process.asks_detector
+                reads_clock |= process.asks_clock
                 if move.cut:
                     cuts.setdefault((outcome.after, outcome.sent), outcome)
                     continue
                 outcomes.append(outcome)
-                waiting += _other_choices(move, process)
-                waiting += _cuts(outcome.move, process) if outcome.move and outcome.failure is None else ()
+                moves += _other_choices(move, process)
+                moves += _cuts(outcome.move, process) if outcome.move and outcome.failure is None else ()
             if len(outcomes) > MOST_CHOICES:
                 problem = f"one step of {self.cast.names[local.me]} can go in more than {MOST_CHOICES} ways"
                 raise ModelMistake(problem, "choose among fewer options", self.shared.place_of("choose"))
@@ -163,18 +164,17 @@ class Behavior:
         ):
             self._checked_at = self.work
             self.shared.check()
-        crashes = tuple(one for one in cuts.values() if one.after is not None)
-        return Step(tuple(outcomes), crashes, asks_detector, asks_detector or asks_clock)
+        crashes = tuple(cut for cut in cuts.values() if cut.after is not None)
+        return Step(tuple(outcomes), crashes, reads_detector, reads_detector or reads_clock)
 
     def note_reachable(self, local: Local, outcome: Outcome) -> None:
-        """Note that some run has this outcome."""
         if outcome.move is not None:
             self.tracer.count(outcome.lines)
             self.tracer.has_restarts |= outcome.move.event.kind is Kind.START and local.parent is not None
             self.tracer.has_suspicions |= bool(outcome.move.event.suspected)
 
     def take(self, local: Local, process: Process, move: Move, output: Any = None) -> Outcome:
-        """Let a live actor make a move; it is in the state ``local``. output: the text that it prints to."""
+        """Execute a move on a live actor that is in state ``local``. ``output`` captures what it prints."""
         failure, lines, is_within = None, list[str](), True
         try:
             call = watched, self.watch, self._take, process, move
@@ -187,11 +187,11 @@ class Behavior:
             failure, lines = self._failure(error, local.me)
         self.makes_requests |= process.has_requested
         move = move._replace(choices=tuple(k for k, _ in process.chosen))
-        told = [f"chooses {words(options[k])}" for k, options in process.chosen]
+        shown = [f"chooses {words(options[k])}" for k, options in process.chosen]
         printed = [] if output is None else output.getvalue().splitlines()[:_OUTPUT_LINES]
-        told += [*(f"| {line}" for line in printed), *lines]
+        shown += [*(f"| {line}" for line in printed), *lines]
         if failure is not None or not is_within:
-            return Outcome(move, None, output=tuple(told), failure=failure)
+            return Outcome(move, None, output=tuple(shown), failure=failure)
         sent = tuple((target, self._message(value, local.me)) for target, value in process.sent)
         ticks = tuple((name, left) for name, left in process.ticks.items() if left or local.timers.get(name))
         return Outcome(
@@ -199,7 +199,7 @@ class Behavior:
             self._local(process, local, move),
             sent,
             ticks,
-            tuple(told),
+            tuple(shown),
             None,
             tuple(len(options) for _, options in process.chosen),
         )
@@ -211,7 +211,7 @@ class Behavior:
             return True
         (leader, term, _), is_within = view_of(actor), actor.is_within()
         state_of(actor)
-        sys.setprofile(None)  # the actor's code has run
+        sys.setprofile(None)  # the user's code is done
         self.bound_answers[type(actor)] = is_within is not None or self.bound_answers.get(type(actor), False)
         if leader is not None and (
             not isinstance(leader, int) or isinstance(leader, bool) or not 0 <= leader < actor.n
@@ -224,7 +224,7 @@ class Behavior:
         return truth_of(is_within, actor.is_within)
 
     def replay(self, local: Local, moves: Sequence[Move] | None = None) -> Process:
-        """A new live actor in a state, which is to be closed. moves: another way there."""
+        """Return a new live actor in state ``local``, reached by ``moves`` if given. The caller must close it."""
         process = Process(self.cast, local.me)
         try:
             for move in local.history() if moves is None else moves:
@@ -235,21 +235,20 @@ class Behavior:
         return process
 
     def live(self, local: Local) -> Process:
-        """A live actor in a state, to look at."""
+        """Return a cached live actor in state ``local``, for reading only."""
         if local not in self._live:
             with PYTHON, silenced():
                 self._live[local] = self.replay(local)
         return self._live[local]
 
     def parts(self, local: Local) -> dict[str, str]:
-        """A state in words, by attribute."""
         if local not in self._parts:
             with PYTHON, silenced(), closing(self.replay(local)) as process:
                 self._parts[local] = parts_of(process)
         return self._parts[local]
 
     def ask(self, function: Callable[..., Any], *arguments: Any) -> Any:
-        """Call an invariant or another method that only looks at actors; ``ModelFault`` if it raises."""
+        """Call a read-only method, such as an invariant. An exception becomes a ``ModelFault``."""
         try:
             with silenced():
                 return watched(self.watch, function, *arguments)
@@ -260,35 +259,34 @@ class Behavior:
         except Exception as error:
             raise self._failure(error, 0)[0] from None
 
-    def awaits(self, local: Local, timer: Hashable, what: Local | tuple[int, int, Message]) -> bool:
-        """Whether a timer waits for another actor in a state, or for a message between a source and a target."""
-        if timer not in local.timers or (isinstance(what, Local) and (what.me == local.me or not what.is_running)):
+    def awaits(self, local: Local, timer: Hashable, cause: Local | tuple[int, int, Message]) -> bool:
+        """Return whether a timer is held back by another actor's state, or by a (source, target, message)."""
+        if timer not in local.timers or (isinstance(cause, Local) and (cause.me == local.me or not cause.is_running)):
             return False
-        if (local, timer, what) not in self._awaits:
+        if (local, timer, cause) not in self._awaits:
             actor: Any = self.live(local).actor
             try:
-                if isinstance(what, Local):
-                    found = self.ask(actor.awaits_actor, timer, self.live(what).actor)
+                if isinstance(cause, Local):
+                    result = self.ask(actor.awaits_actor, timer, self.live(cause).actor)
                 else:
-                    found = self.ask(actor.awaits_message, timer, *what[:2], deepcopy(what[2].value))
+                    result = self.ask(actor.awaits_message, timer, *cause[:2], deepcopy(cause[2].value))
             except ModelFault as fault:
                 raise ModelMistake(fault.problem, "this is asked of all states and messages", fault.position) from None
-            predicate = actor.awaits_actor if isinstance(what, Local) else actor.awaits_message
-            self._awaits[local, timer, what] = truth_of(found, predicate)
-        return self._awaits[local, timer, what]
+            predicate = actor.awaits_actor if isinstance(cause, Local) else actor.awaits_message
+            self._awaits[local, timer, cause] = truth_of(result, predicate)
+        return self._awaits[local, timer, cause]
 
     def check_unchanged(self) -> None:
-        """Raise ``ModelMistake`` if shared data has changed, or an actor that was only to be looked at."""
+        """Raise ``ModelMistake`` if shared data has changed, or if a predicate has modified an actor."""
         self.shared.check()
         for local, process in self._live.items():
             if self.key(process) != local.key:
                 problem = f"an invariant or another question changes {self._difference(local, process)}"
                 raise ModelMistake(problem, "let it only read", place_of_class(self.cast.kinds[local.me]))
 
-    # Equal states and messages.
+    # Interning of states and messages
 
     def key(self, process: Process) -> Hashable:
-        """What is equal for two live actors in the same state."""
         snapshot = Snapshot(self.shared.constants)
         try:
             return process.picture(snapshot)
@@ -299,14 +297,14 @@ class Behavior:
 
     def _local(self, process: Process, parent: Local | None, move: Move | None) -> Local:
         work, key, actor = self.work, self.key(process), process.actor
-        found = self.states.get(key)
-        if found is None:
+        local = self.states.get(key)
+        if local is None:
             view = (None, 0, True) if actor is None else view_of(actor)
             depth, timers = 0 if parent is None else parent.depth + 1, dict(process.timers)
-            found = self.states[key] = Local(
+            local = self.states[key] = Local(
                 process.me, key, parent, move, depth, self.work - work, actor is not None, timers, *view
             )
-        return found
+        return local
 
     def _message(self, value: Any, sender: int) -> Message:
         try:
@@ -317,17 +315,17 @@ class Behavior:
             ) from None
         return self._messages.setdefault(key, Message(value))
 
-    # What is wrong.
+    # Errors
 
     def _demand_same(self, local: Local, process: Process) -> None:
         if self.key(process) != local.key:
             raise self.hidden(local, "gets into another state when its steps are repeated")
 
-    def hidden(self, local: Local, what: str) -> ModelMistake:
-        """The mistake of an actor that does not do the same again; shared data is named if it has changed."""
+    def hidden(self, local: Local, symptom: str) -> ModelMistake:
+        """Return the error for a nondeterministic actor. Changed shared data is reported first."""
         self.shared.check()
         return ModelMistake(
-            f"{self.cast.names[local.me]} {what}: it depends on something besides its attributes and its disk",
+            f"{self.cast.names[local.me]} {symptom}: it depends on something besides its attributes and its disk",
             "look for id(), a cache, a set of objects that is looped over, or state inside of a C extension",
             place_of_class(self.cast.kinds[local.me]),
         )
@@ -337,26 +335,26 @@ class Behavior:
         return ", ".join(name for name in before | now if before.get(name) != now.get(name)) or "an actor"
 
     def _unseen(self, process: Process, error: Unseen | RecursionError) -> ModelMistake:
-        what = error.what if isinstance(error, Unseen) else "objects that are nested too deeply"
+        culprit = error.what if isinstance(error, Unseen) else "objects that are nested too deeply"
         if isinstance(error, Unseen) and error.position is not None:
             remedy = "Python hides what such a statement holds; block in a plain call inside of while loops"
-            return ModelMistake(f"the actor waits in {what}", remedy, error.position)
+            return ModelMistake(f"the actor waits in {culprit}", remedy, error.position)
         remedy = "keep it out of the actor, or define state() to return all that its future depends on"
         for name, value in attributes_of(process.actor).items():
             try:
                 Snapshot(self.shared.constants).skip(process, process.actor).of(value)
             except (Unseen, RecursionError):
-                return ModelMistake(f"self.{name} holds {what}", remedy, self._place(name, process.me))
-        kind = self.cast.kinds[process.me]
-        place = position_of(kind.run) if defines(kind, "run") else place_of_class(kind)
-        return ModelMistake(f"the disk or a local variable of run holds {what}", "keep plain data there", place)
+                return ModelMistake(f"self.{name} holds {culprit}", remedy, self._place(name, process.me))
+        cls = self.cast.kinds[process.me]
+        pos = position_of(cls.run) if defines(cls, "run") else place_of_class(cls)
+        return ModelMistake(f"the disk or a local variable of run holds {culprit}", "keep plain data there", pos)
 
     def _place(self, name: str, me: int) -> Position | None:
         return self.shared.place_of(name) or place_of_class(self.cast.kinds[me])
 
     def _failure(self, error: BaseException, me: int) -> tuple[ModelFault, list[str]]:
-        """An exception as a fault of the model, and the lines of its traceback that are not Conclave's."""
-        frames = [one for one in traceback.extract_tb(error.__traceback__) if not is_tool(one.filename)]
+        """Return an exception as a model error, with its traceback outside of Conclave."""
+        frames = [frame for frame in traceback.extract_tb(error.__traceback__) if not is_tool(frame.filename)]
         problem = traceback.format_exception_only(error)[0].strip().partition("\n")[0]
         lines = "".join(["Traceback (most recent call last):\n", *traceback.format_list(frames[-12:]), problem])
         return ModelFault(problem, _last_place(error) or self._place("", me)), lines.splitlines()
@@ -366,30 +364,30 @@ class Behavior:
         return ModelMistake(f"a step has not ended after {SECONDS:g} seconds", remedy, _last_place(error))
 
     def most_varied(self, me: int) -> str:
-        """The attribute that takes the most values in the latest states of an actor."""
-        latest = [one for one in self.states.values() if one.me == me][-60:]
-        values = {pair for one in latest for pair in self.parts(one).items()}
+        """Return the attribute with the most distinct values in an actor's latest states."""
+        latest = [local for local in self.states.values() if local.me == me][-60:]
+        values = {pair for local in latest for pair in self.parts(local).items()}
         return next((name for name, _ in Counter(name for name, _ in sorted(values)).most_common(1)), "its state")
 
 
 def _last_place(error: BaseException) -> Position | None:
-    places = [
+    positions = [
         Position(frame.f_code.co_filename, line, 1)
         for frame, line in traceback.walk_tb(error.__traceback__)
         if not is_tool(frame.f_code.co_filename) and not is_python(frame.f_globals.get("__name__"))
     ]
-    return places[-1] if places else None
+    return positions[-1] if positions else None
 
 
 def _other_choices(move: Move, process: Process) -> Iterator[Move]:
-    """The moves that first differ from the last one in a choice that was not dictated."""
-    made = tuple(k for k, _ in process.chosen)
-    for at in range(len(move.choices), len(made)):
-        yield from (Move(move.event, (*made[:at], k)) for k in range(1, len(process.chosen[at][1])))
+    """Yield the moves that first differ from the executed one in a choice that ``move`` left open."""
+    chosen = tuple(k for k, _ in process.chosen)
+    for index in range(len(move.choices), len(chosen)):
+        yield from (Move(move.event, (*chosen[:index], k)) for k in range(1, len(process.chosen[index][1])))
 
 
 def _cuts(move: Move, process: Process) -> Iterator[Move]:
-    """The same move with a crash after each message that a write to the disk follows."""
+    """Yield ``move`` with a crash after each message that is followed by a disk write."""
     if process.disks and move.event.kind is not Kind.CRASH:
         disks = [*process.disks, disk_picture(process.disk)]
         for count, disk in enumerate(process.disks, 1):

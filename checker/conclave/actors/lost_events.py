@@ -1,4 +1,4 @@
-"""Warnings about code of an actor that its author expects to run, but that nothing calls."""
+"""Warnings about actor code that never runs: coroutines that are not awaited, and misspelled handlers."""
 
 from __future__ import annotations
 
@@ -27,15 +27,15 @@ _HOOKS = ("on_start", "on_restart", "on_message", "on_timeout", *PREDICATES)
 
 @contextmanager
 def noting_dropped_coroutines(dropped: dict[str, Position | None]) -> Iterator[None]:
-    """While the block runs, note the name of each coroutine that is never awaited, and the line that drops it."""
+    """Record the name of each coroutine that is never awaited, and the line that drops it."""
     with warnings.catch_warnings():
         show = warnings.showwarning
 
-        def note(message: Any, category: Any, filename: str, lineno: int, *more: Any) -> None:
+        def note(message: Any, category: Any, filename: str, lineno: int, *rest: Any) -> None:
             if match := re.match(_NEVER_AWAITED, str(message)):
                 dropped.setdefault(match[1], None if is_tool(filename) else Position(filename, lineno, 1))
             else:
-                show(message, category, filename, lineno, *more)
+                show(message, category, filename, lineno, *rest)
 
         warnings.filterwarnings("always", _NEVER_AWAITED, RuntimeWarning)
         warnings.showwarning = note  # type: ignore[assignment]
@@ -44,36 +44,36 @@ def noting_dropped_coroutines(dropped: dict[str, Position | None]) -> Iterator[N
 
 def lost_events(behavior: Behavior) -> Iterator[ModelWarning]:
     """Yield a warning for each dropped coroutine, and for each handler that is missing or misspelled."""
-    for qualified, place in behavior.dropped_coroutines.items():
+    for qualified, position in behavior.dropped_coroutines.items():
         name = qualified.rpartition(".")[2]
         remedy = "write await, which works only in run and in what run awaits"
         remedy += "" if hasattr(Actor, name) else f"; if {name} does not wait, write def, not async def"
         problem = f"the coroutine {name} is never awaited, so it does not run"
-        yield ModelWarning("never awaited", problem, remedy, place or behavior.shared.place_of(name))
-    kinds = behavior.cast.kinds
+        yield ModelWarning("never awaited", problem, remedy, position or behavior.shared.place_of(name))
+    classes = behavior.cast.kinds
     timed = {
-        kinds[local.me]
+        classes[local.me]
         for local in behavior.states.values()
         if any(not isinstance(timer, Awaited | Clock) for timer in local.timers)
     }
-    for kind in dict.fromkeys(kinds):
-        for hook in (hook for hook in _HOOKS if getattr(kind, hook) is getattr(Actor, hook)):
-            is_needed = hook == "on_timeout" and kind in timed
-            similar = _misspelling(kind, hook, 0.6 if is_needed else 0.8)
+    for cls in dict.fromkeys(classes):
+        for hook in (hook for hook in _HOOKS if getattr(cls, hook) is getattr(Actor, hook)):
+            is_needed = hook == "on_timeout" and cls in timed
+            similar = _misspelling(cls, hook, 0.6 if is_needed else 0.8)
             remedy = f"did you mean {hook} instead of {similar}?" if similar else "write def on_timeout(self, timer)"
-            place = position_of(getattr(kind, similar)) if similar else place_of_class(kind) if is_needed else None
+            position = position_of(getattr(cls, similar)) if similar else place_of_class(cls) if is_needed else None
             if is_needed:
-                problem = f"{kind.__name__} sets a timer but has no on_timeout, so the timer has no effect"
-                yield ModelWarning("missing handler", problem, remedy, place)
+                problem = f"{cls.__name__} sets a timer but has no on_timeout, so the timer has no effect"
+                yield ModelWarning("missing handler", problem, remedy, position)
             elif similar:
-                yield ModelWarning("missing handler", f"nothing calls {kind.__name__}.{similar}", remedy, place)
+                yield ModelWarning("missing handler", f"nothing calls {cls.__name__}.{similar}", remedy, position)
 
 
-def _misspelling(kind: type[Actor], hook: str, cutoff: float) -> str:
+def _misspelling(cls: type[Actor], hook: str, cutoff: float) -> str:
     """Return a method with a name like that of a hook, if the source mentions it only in its definition."""
-    methods = [name for name in dir(kind) if not hasattr(Actor, name) and inspect.isfunction(getattr(kind, name))]
+    methods = [name for name in dir(cls) if not hasattr(Actor, name) and inspect.isfunction(getattr(cls, name))]
     for name in difflib.get_close_matches(hook, methods, 3, cutoff):
-        function = getattr(kind, name)
+        function = getattr(cls, name)
         is_closest = difflib.get_close_matches(name, _HOOKS, 1, 0) == [hook]
         try:
             source = "".join(inspect.findsource(function)[0])

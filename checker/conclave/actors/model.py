@@ -1,6 +1,6 @@
-"""One ordinary ``Election`` for all classes of actors. Its state is numbers, and each step is looked up in a table.
+"""The ``Election`` model shared by all actor classes. Its state consists of numbers; steps are table lookups.
 
-The attributes with an underscore are constants of one configuration, which ``build.py`` supplies.
+``build.py`` supplies the attributes with an underscore, which are constants of one configuration.
 """
 
 from __future__ import annotations
@@ -36,14 +36,14 @@ START, MESSAGE, TIMEOUT, CRASH, CUT_START, CUT_MESSAGE, CUT_TIMEOUT, RESTART = m
 
 
 class Numbered(Domain[int]):
-    """A type of which only the bound model knows the size and the words."""
+    """A domain of numbers whose size and display are known only to the bound model."""
 
-    def __init__(self, what: str) -> None:
-        self.what = what
+    def __init__(self, type_name: str) -> None:
+        self.what = type_name
 
     def resolve(self, known: Mapping[str, Any], model: Any) -> Type:
-        found: Type = model._types[self.what]
-        return found
+        resolved: Type = model._types[self.what]
+        return resolved
 
 
 def _ways(sort: int) -> Numbered:
@@ -51,7 +51,7 @@ def _ways(sort: int) -> Numbered:
 
 
 class ActorSystem(Election):
-    """Actors, the links between them, their timers and their faults."""
+    """For each timer, whether it may be set with ticks."""
 
     __conclave_tables__ = True
 
@@ -98,7 +98,7 @@ class ActorSystem(Election):
         """For each party, which declaration it belongs to."""
         _party_crashes: ClassVar[tuple[int, ...]]
 
-    # The steps of actors. ``way`` is the number of an outcome, where there are several.
+    # Steps of actors. ``way`` selects one of several outcomes.
 
     @rule(i=Member, way=_ways(START), prompt=True)
     def on_start(self, i: int, way: int = 0) -> None:
@@ -122,7 +122,7 @@ class ActorSystem(Election):
         when(self._is_waiting(i, timer))
         self._expire(i, TIMEOUT, timer, way)
 
-    # Faults. ``build.py`` turns the rule on messages into one.
+    # Faults. ``build.py`` turns ``crash_in_message`` into one.
 
     @fault(i=Member, way=_ways(CUT_START))
     def crash_in_start(self, i: int, way: int = 0) -> None:
@@ -192,7 +192,7 @@ class ActorSystem(Election):
             self.disconnect(i)
             self.forget(i)
 
-    # One step.
+    # Execution of a step
 
     def _start(self, i: int, sort: int, way: int) -> None:
         when(self._view(i, RUNNING) == 0)
@@ -202,18 +202,18 @@ class ActorSystem(Election):
         when(not self._is_held(i, timer))
         self._take(i, sort, timer, 0, way)
 
-    def _key(self, i: int, sort: int, what: int, sender: int, way: int) -> int:
-        ticks, masks, things, members, ways, sorts = self._radices
+    def _key(self, i: int, sort: int, payload: int, sender: int, way: int) -> int:
+        ticks, masks, payloads, members, ways, sorts = self._radices
         key = self.actor[i] * ticks + (self._left(i, self._clock) if ticks > 1 and sort != CRASH else 0)
         suspected = 0
         for j in self.Member:
             if masks > 1 and sort != CRASH and j != i:
                 is_suspected = self.suspects(i, j) if i < self.n and j < self.n else not self.is_up(j)
                 suspected += 1 << j if is_suspected else 0
-        return ((((key * masks + suspected) * things + what) * members + sender) * ways + way) * sorts + sort
+        return ((((key * masks + suspected) * payloads + payload) * members + sender) * ways + way) * sorts + sort
 
-    def _take(self, i: int, sort: int, what: int, sender: int, way: int) -> None:
-        key = self._key(i, sort, what, sender, way)
+    def _take(self, i: int, sort: int, payload: int, sender: int, way: int) -> None:
+        key = self._key(i, sort, payload, sender, way)
         if self._clock >= 0 and sort != CRASH and self._view(i, TIMERS + self._clock) == TIMED:
             now = self.last_tick + 1 - self._left(i, self._clock)
             within(now <= self.last_tick)
@@ -231,8 +231,8 @@ class ActorSystem(Election):
                 if ticks > 0:
                     self._set_ticks(i, timer, ticks - 1)
         for j in self.Member:
-            for place in range(self._posts[i][j], self._posts[i][j + 1]):
-                message = look_up(self._steps, key, place)
+            for field in range(self._posts[i][j], self._posts[i][j + 1]):
+                message = look_up(self._steps, key, field)
                 if message != 0:
                     self._post(i, j, message)
 
@@ -244,7 +244,7 @@ class ActorSystem(Election):
                 return
         self.net.send(i, j, message)
 
-    # Timers.
+    # Timers
 
     def _set_ticks(self, i: int, timer: int, ticks: int) -> None:
         if i < self.n:
@@ -262,27 +262,27 @@ class ActorSystem(Election):
         return self._waiting[timer] and self._view(i, TIMERS + timer) == UNTIMED
 
     def _is_held(self, i: int, timer: int) -> bool:
-        """Whether the author assumes that the timer does not expire now."""
+        """Return whether ``awaits_message`` or ``awaits_actor`` keeps the timer from expiring."""
         held = 0
-        for place, source, target, awaited in self._awaited[i][timer]:
-            is_there = any(message == awaited for message in self.net.between(source, target))
-            held += self._view(i, place) if is_there else 0
+        for field, source, target, awaited in self._awaited[i][timer]:
+            in_transit = any(message == awaited for message in self.net.between(source, target))
+            held += self._view(i, field) if in_transit else 0
         for j in self._watched[i][timer]:
             held += look_up(self._pairs, self.actor[i] * self._states + self.actor[j], timer)
         return held > 0
 
-    # How it looks from outside.
+    # Observations for the properties
 
-    def _view(self, i: int, place: int) -> int:
-        return look_up(self._views, self.actor[i], place)
+    def _view(self, i: int, field: int) -> int:
+        return look_up(self._views, self.actor[i], field)
 
-    def _answer(self, question: int, place: int) -> bool:
+    def _answer(self, predicate: int, field: int) -> bool:
         key = 0
         for i in self.Member:
             if self._folds[i]:
                 key = look_up(self._prefixes, key, 0)
             key = key * self._states + self.actor[i]
-        return look_up(self._questions[question], key, place) == 1
+        return look_up(self._questions[predicate], key, field) == 1
 
     def is_leader(self, i: int) -> bool:
         return self._view(i, LEADER) == i + 1

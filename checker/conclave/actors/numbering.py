@@ -1,4 +1,4 @@
-"""Numbers for the states, messages and timers of actors, and the sizes that a model needs to hold them."""
+"""Numbers the states, messages and timers of actors, and computes the sizes that a model needs for them."""
 
 from __future__ import annotations
 
@@ -14,17 +14,17 @@ from conclave.actors.process import Event, Kind, Message
 from conclave.actors.walks import Walk
 
 _RUNS, _CALM, _WORK = 200, 15, 300_000
-"""Random runs before the first search: so many at most, until so many in a row find nothing new, or this much work."""
+"""Limits of the random warm-up: total runs, consecutive runs that find nothing new, and work."""
 
 DEEPEST, MOST_STATES = 100, 30_000
-"""Beyond a history of so many moves, or so many states, the states of an actor count as endless."""
+"""Beyond these limits, an actor's state space counts as infinite."""
 _WITH_BOUND = 30
-"""So many times as much for an actor that defines ``is_within``."""
+"""Multiplies both limits for an actor that defines ``is_within``."""
 _FEW_STATES = 100
 
 
 class Sort(IntEnum):
-    """Which outcomes of which event a rule asks for. ``CUT_``: those with a crash on the way."""
+    """The event whose outcomes a rule looks up. ``CUT_`` selects the outcomes with a mid-step crash."""
 
     START = 0
     MESSAGE = 1
@@ -37,21 +37,21 @@ class Sort(IntEnum):
 
     @property
     def kind(self) -> Kind:
-        """What happens to the actor."""
         return Kind.START if self is Sort.RESTART else Kind(self % 4)
 
 
 Awaited = tuple[int, int, int, int, int]
-"""An actor, its timer, and the source, the target and the number of a message that may keep the timer from expiring."""
+"""(actor, timer, source, target, message number): a message that may keep the timer from expiring."""
 
 
 @dataclass(frozen=True)
 class Shape:
-    """What a compiled model has room for.
+    """The capacities of a compiled model.
 
-    timed, untimed: the timers that may be set with ticks, and without. ways: by ``Sort``, the most outcomes of a step.
-    bursts: by source and target, the most messages of a step. watched: an actor, its timer, and another actor
-    that the timer may wait for.
+    timed: the timers that may be set with ticks; ``untimed`` those that may be set without.
+    max_outcomes: for each ``LookupKind``, the maximum number of outcomes of a step.
+    bursts: for each source and target, the maximum number of messages in one step.
+    watched: triples of an actor, its timer, and another actor that may hold that timer back.
     """
 
     states: int
@@ -67,12 +67,11 @@ class Shape:
 
     @property
     def timers(self) -> int:
-        """How many numbers of timers there are."""
         return max(self.timed | self.untimed, default=0) + 1
 
 
 class Numbering:
-    """Numbers in the order in which they are first needed, which for one thread is always the same."""
+    """Assigns numbers in order of first use, which is deterministic with one thread."""
 
     def __init__(self, behavior: Behavior) -> None:
         self.behavior, size = behavior, behavior.cast.size
@@ -81,25 +80,25 @@ class Numbering:
         self.timers: list[Hashable] = []
         self.numbers: dict[Local | Message, int] = {}
         self.endless = ""
-        """Why the states of an actor count as endless, if they do."""
+        """The error text if an actor's state space counts as infinite."""
         self._needs = Shape(1, 1, frozenset(), frozenset(), 1, (0,) * len(Sort), ((0,) * size,) * size, False)
         self._posts: dict[tuple[int, int, Message], None] = {}
         self._shapes: dict[int, Shape] = {}
         self.initial = [self._first(local) for local in behavior.unborn]
         self.longest_link, self._is_calm = self._warm_up()
 
-    def _first(self, unborn: Local) -> Local:
-        """A start that nobody else can notice is no step."""
-        step = self.behavior.step(unborn, Event(Kind.START))
+    def _first(self, unstarted: Local) -> Local:
+        """Return an actor's initial state. A start that no other actor can observe is not a step."""
+        step = self.behavior.step(unstarted, Event(Kind.START))
         first = step.outcomes[0]
         if len(step.outcomes) > 1 or step.asks_detector or first.after is None or first.sent or first.ticks:
             self._need_ways(Sort.START, 1)
-            return self._numbered(unborn)
-        self.behavior.note_reachable(unborn, first)
+            return self._numbered(unstarted)
+        self.behavior.note_reachable(unstarted, first)
         return self._numbered(first.after)
 
     def _warm_up(self) -> tuple[int, bool]:
-        random, longest, calm = Random(0), 1, 0
+        random, longest, stable = Random(0), 1, 0
         seen: set[tuple[Local, Event]] = set()
         work = 0
         for _ in range(_RUNS):
@@ -113,30 +112,30 @@ class Numbering:
                     is_restart = event.kind is Kind.START and local not in self.initial
                     self.outcomes(local, Sort.RESTART if is_restart else Sort(event.kind), event)
             longest = max(longest, walk.longest)
-            calm = calm + 1 if before == (len(self.numbers), self._needs, longest) else 0
-            if calm == _CALM or work > _WORK:
+            stable = stable + 1 if before == (len(self.numbers), self._needs, longest) else 0
+            if stable == _CALM or work > _WORK:
                 break
-        return longest, calm == _CALM
+        return longest, stable == _CALM
 
-    def outcomes(self, local: Local, sort: Sort, event: Event) -> tuple[Outcome, ...]:
-        """The outcomes that a rule chooses from. Their states and messages have numbers afterwards."""
-        if sort is Sort.CRASH and not local.is_running:
+    def outcomes(self, local: Local, lookup: Sort, event: Event) -> tuple[Outcome, ...]:
+        """Return the outcomes that a rule chooses from, and number their states and messages."""
+        if lookup is Sort.CRASH and not local.is_running:
             return (Outcome(None, local),)
         if local.is_running == (event.kind is Kind.START):
             return ()
         step = self.behavior.step(local, event)
         if step.asks_detector and not self._needs.asks_detector:
             self._needs = replace(self._needs, asks_detector=True)
-        if sort is Sort.RESTART and (len(step.outcomes) > 1 or step.cuts):
+        if lookup is Sort.RESTART and (len(step.outcomes) > 1 or step.cuts):
             self._note_step(local, Sort.START, step)
             return (Outcome(None, local),)  # the choice is left to a step of on_start
-        self._note_step(local, sort if sort is Sort.RESTART else Sort(event.kind), step)
-        return step.cuts if sort.name.startswith("CUT") else step.outcomes
+        self._note_step(local, lookup if lookup is Sort.RESTART else Sort(event.kind), step)
+        return step.cuts if lookup.name.startswith("CUT") else step.outcomes
 
-    def _note_step(self, local: Local, sort: Sort, step: Step) -> None:
-        self._need_ways(sort, len(step.outcomes))
+    def _note_step(self, local: Local, lookup: Sort, step: Step) -> None:
+        self._need_ways(lookup, len(step.outcomes))
         if step.cuts:
-            self._need_ways(Sort(sort + Sort.CUT_START), len(step.cuts))
+            self._need_ways(Sort(lookup + Sort.CUT_START), len(step.cuts))
         for outcome in (*step.outcomes, *step.cuts):
             self._note(outcome, local.me)
 
@@ -152,7 +151,7 @@ class Numbering:
                 self._posts[me, target, message] = None
                 self._need_awaited(self.states, [(me, target, message)])
         targets, needs = [target for target, _ in outcome.sent], self._needs
-        bursts = tuple(max(most, targets.count(j)) for j, most in enumerate(needs.bursts[me]))
+        bursts = tuple(max(burst, targets.count(j)) for j, burst in enumerate(needs.bursts[me]))
         ticks = max([needs.ticks, *(left for _, left in outcome.ticks)])
         if (bursts, ticks) != (needs.bursts[me], needs.ticks):
             self._needs = replace(needs, ticks=ticks, bursts=(*needs.bursts[:me], bursts, *needs.bursts[me + 1 :]))
@@ -168,68 +167,66 @@ class Numbering:
             self._look_for_end(local)
         return local
 
-    def _need_timer(self, timer: Hashable, which: str) -> None:
+    def _need_timer(self, timer: Hashable, field: str) -> None:
         if timer not in self.timers:
             self.timers.append(timer)
-        known, number = getattr(self._needs, which), self.timers.index(timer)
+        known, number = getattr(self._needs, field), self.timers.index(timer)
         if number not in known:
-            self._needs = replace(self._needs, **{which: known | {number}})
+            self._needs = replace(self._needs, **{field: known | {number}})
             self._need_ways(Sort.TIMEOUT, 1)
 
-    def _need_ways(self, sort: Sort, count: int) -> None:
-        ways = self._needs.ways
-        if count > ways[sort]:
-            self._needs = replace(self._needs, ways=(*ways[:sort], count, *ways[sort + 1 :]))
+    def _need_ways(self, lookup: Sort, count: int) -> None:
+        counts = self._needs.ways
+        if count > counts[lookup]:
+            self._needs = replace(self._needs, ways=(*counts[:lookup], count, *counts[lookup + 1 :]))
 
-    def _need_awaited(self, states: Iterable[Local], posts: Iterable[tuple[int, int, Message]]) -> None:
-        kinds, needs = self.behavior.cast.kinds, self._needs
-        if any(defines(kind, "awaits_message") for kind in set(kinds)):
-            found = {
+    def _need_awaited(self, states: Iterable[Local], sends: Iterable[tuple[int, int, Message]]) -> None:
+        classes, needs = self.behavior.cast.kinds, self._needs
+        if any(defines(cls, "awaits_message") for cls in set(classes)):
+            awaited = {
                 (local.me, self.timers.index(timer), source, target, self.numbers[message])
                 for local in states
-                for source, target, message in posts
+                for source, target, message in sends
                 for timer in (local.timers if local.me in (source, target) else ())
                 if self.behavior.awaits(local, timer, (source, target, message))
             }
-            self._needs = replace(needs, awaited=needs.awaited | found)
+            self._needs = replace(needs, awaited=needs.awaited | awaited)
 
     def _need_watched(self, new: Local) -> None:
-        """Note whom timers may wait for. Pairs of many states are too many to ask: then it may be anybody."""
+        """Record the actors that may hold timers back. With too many states to test all pairs, assume any may."""
         behavior, size = self.behavior, self.behavior.cast.size
-        if not any(defines(kind, "awaits_actor") for kind in set(behavior.cast.kinds)):
+        if not any(defines(cls, "awaits_actor") for cls in set(behavior.cast.kinds)):
             return
         if len(self.states) > _FEW_STATES:
-            found = {(i, timer, j) for i, j in permutations(range(size), 2) for timer in range(len(self.timers))}
+            watched = {(i, timer, j) for i, j in permutations(range(size), 2) for timer in range(len(self.timers))}
         else:
-            found = {
-                (local.me, self.timers.index(timer), other.me)
+            watched = {
+                (local.me, self.timers.index(timer), peer.me)
                 for old in self.states
-                for local, other in ((new, old), (old, new))
+                for local, peer in ((new, old), (old, new))
                 for timer in local.timers
-                if behavior.awaits(local, timer, other)
+                if behavior.awaits(local, timer, peer)
             }
-        self._needs = replace(self._needs, watched=self._needs.watched | found)
+        self._needs = replace(self._needs, watched=self._needs.watched | watched)
 
     def is_far(self, local: Local | None) -> bool:
-        """Whether a state is beyond those that an actor with finitely many is taken to have."""
-        times = _WITH_BOUND if local and defines(self.behavior.cast.kinds[local.me], "is_within") else 1
-        return local is not None and (local.depth > DEEPEST * times or self.numbers[local] > MOST_STATES * times)
+        factor = _WITH_BOUND if local and defines(self.behavior.cast.kinds[local.me], "is_within") else 1
+        return local is not None and (local.depth > DEEPEST * factor or self.numbers[local] > MOST_STATES * factor)
 
     def _look_for_end(self, local: Local) -> None:
-        cast = self.behavior.cast
+        config = self.behavior.cast
         if not self.endless and self.is_far(local):
-            has_bound = defines(cast.kinds[local.me], "is_within")
+            has_bound = defines(config.kinds[local.me], "is_within")
             varied = self.behavior.most_varied(local.me)
-            own = f"self.{varied}" if "." not in varied and varied != "its state" else "..."
-            remedy = "Make is_within stricter" if has_bound else f"Bound it: def is_within(self): return {own} <= 3"
+            expr = f"self.{varied}" if "." not in varied and varied != "its state" else "..."
+            remedy = "Make is_within stricter" if has_bound else f"Bound it: def is_within(self): return {expr} <= 3"
             self.endless = (
-                f"{cast.names[local.me]} gets into ever new states, in which {varied} takes the most values. {remedy}"
+                f"{config.names[local.me]} gets into ever new states, in which {varied} takes the most values. {remedy}"
             )
 
-    # Sizes.
+    # Sizes
 
     def fits(self, shape: Shape) -> bool:
-        """Whether all that has a number so far has room in a model."""
         needs = self._needs
         return (
             len(self.states) <= shape.states
@@ -240,12 +237,12 @@ class Numbering:
             and needs.asks_detector <= shape.asks_detector
             and needs.awaited <= shape.awaited
             and needs.watched <= shape.watched
-            and all(need <= room for need, room in zip(needs.ways, shape.ways, strict=True))
+            and all(need <= capacity for need, capacity in zip(needs.ways, shape.ways, strict=True))
             and _covers(shape.bursts, needs.bursts)
         )
 
     def shape(self, generation: int) -> Shape:
-        """The same shape for the same number; for a new one, a shape with room to spare for all that is known."""
+        """Return the shape of a generation. A new generation gets headroom beyond everything known so far."""
         if generation not in self._shapes:
             last, needs = next(reversed(self._shapes.values()), None), self._needs
             states, messages, bursts = len(self.states), len(self.messages), needs.bursts
@@ -264,13 +261,13 @@ def _power(number: int) -> int:
     return 1 << max(number - 1, 1).bit_length()
 
 
-def _covers(room: tuple[tuple[int, ...], ...], needs: tuple[tuple[int, ...], ...]) -> bool:
-    return all(a >= b for row, other in zip(room, needs, strict=True) for a, b in zip(row, other, strict=True))
+def _covers(capacity: tuple[tuple[int, ...], ...], needs: tuple[tuple[int, ...], ...]) -> bool:
+    return all(a >= b for row, needed in zip(capacity, needs, strict=True) for a, b in zip(row, needed, strict=True))
 
 
 def _spread(bursts: tuple[tuple[int, ...], ...], to_all: bool) -> tuple[tuple[int, ...], ...]:
-    """What one link needs, the others will: those that are in use, or all between different actors."""
-    most = max(map(max, bursts))
+    """Give the largest burst to every link in use, or if ``to_all`` to every link between different actors."""
+    peak = max(map(max, bursts))
     return tuple(
-        tuple(most * bool(one or (to_all and i != j)) for j, one in enumerate(row)) for i, row in enumerate(bursts)
+        tuple(peak * bool(n or (to_all and i != j)) for j, n in enumerate(row)) for i, row in enumerate(bursts)
     )

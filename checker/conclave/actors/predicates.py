@@ -1,4 +1,4 @@
-"""The results of an actor's predicates. Python takes a generator, or a list that holds False, for true."""
+"""Rejects predicates of actors that are true by accident, such as one that returns a generator or ``[False]``."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ from conclave.language.marks import KINDS
 from conclave.language.source_places import is_tool, position_of
 
 PREDICATES = ("is_within", "is_rightful", "awaits_message", "awaits_actor")
-"""The methods of an actor whose result is taken for a truth value."""
+"""The methods of ``Actor`` that return a truth value."""
 
 _FORGOT_ALL = "did you forget all(...) or any(...)?"
 _COLLECTIONS = (list, tuple, set, frozenset, ValuesView)
@@ -37,24 +37,24 @@ def truth_of(result: Any, predicate: Callable[..., Any]) -> bool:
         raise always_none(function)
     if isinstance(result, Awaitable):
         getattr(result, "close", bool)()  # or Python would warn that it is never awaited
-        what, remedy = "a coroutine", "write def, not async def: a predicate cannot wait"
+        description, remedy = "a coroutine", "write def, not async def: a predicate cannot wait"
     elif isinstance(result, Iterator):
-        what = "a generator" if inspect.isgenerator(result) else f"a {type(result).__name__} object"
+        description = "a generator" if inspect.isgenerator(result) else f"a {type(result).__name__} object"
     elif inspect.isroutine(result):
-        what, remedy = f"the function {result.__name__}", "call it"
+        description, remedy = f"the function {result.__name__}", "call it"
     elif isinstance(result, _COLLECTIONS) and _holds_false(result):
-        what = f"a {type(result).__name__} of truth values"
+        description = f"a {type(result).__name__} of truth values"
     else:
         return bool(result)
     sys.setprofile(None)  # the sandbox would blame the actor for the files that the error message reads
     lines, is_plain = _returning_lines(code), not code.co_flags & (inspect.CO_GENERATOR | inspect.CO_COROUTINE)
     place = Position(code.co_filename, min(lines), 1) if len(lines) == 1 and is_plain else position_of(function)
-    raise ModelMistake(f"{function.__name__} returns {what}, not a truth value", remedy, place)
+    raise ModelMistake(f"{function.__name__} returns {description}, not a truth value", remedy, place)
 
 
-def check_predicates(kind: type) -> None:
+def check_predicates(cls: type) -> None:
     """Raise ``ModelMistake`` if a test inside of a predicate of a class ignores a condition."""
-    members = {name: inspect.getattr_static(kind, name) for name in dir(kind)}
+    members = {name: inspect.getattr_static(cls, name) for name in dir(cls)}
     functions = {name: getattr(member, "__func__", member) for name, member in members.items()}
     functions = {
         name: function
@@ -67,7 +67,6 @@ def check_predicates(kind: type) -> None:
 
 
 def always_none(function: Callable[..., Any]) -> ModelMistake:
-    """Return the error about a predicate that has no other result than None."""
     return ModelMistake(f"{function.__name__} always returns None", "did you forget return?", position_of(function))
 
 
@@ -91,7 +90,7 @@ def _check_inner_tests(predicate: Any, methods: Mapping[str, Any]) -> None:
 
 
 def _is_method(name: str, methods: Mapping[str, Any]) -> bool:
-    """Tell whether a name is that of a method, which no attribute hides."""
+    """Return whether ``name`` is a method that no attribute shadows."""
     return name in methods and not any(
         instruction.opname == "STORE_ATTR" and instruction.argval == name
         for method in methods.values()
@@ -100,7 +99,7 @@ def _is_method(name: str, methods: Mapping[str, Any]) -> bool:
 
 
 def _is_actor(node: ast.expr, tree: ast.Module) -> bool:
-    """Tell whether an expression is ``self``, an element of the parameter with all actors, or loops over that."""
+    """Return whether an expression denotes an actor: ``self``, or an element of the parameter with all actors."""
     parameters = {part.arg for part in ast.walk(tree) if isinstance(part, ast.arg)} - {"self", "message", "timer"}
     loops = (part for part in ast.walk(tree) if isinstance(part, ast.For | ast.comprehension))
     names = {ast.unparse(loop.target) for loop in loops if ast.unparse(loop.iter) in parameters}
@@ -122,7 +121,7 @@ def _tests_in(tree: ast.AST) -> Iterator[ast.expr]:
                 tests.append(test)
             case ast.comprehension(ifs=filters):
                 tests += filters
-    for test in tests:  # which grows meanwhile
+    for test in tests:  # the list grows during the loop
         if isinstance(test, ast.BoolOp):
             tests += test.values
         else:
@@ -130,7 +129,7 @@ def _tests_in(tree: ast.AST) -> Iterator[ast.expr]:
 
 
 def _holds_false(collection: Any, depth: int = 0) -> bool:
-    """Tell whether False is in a collection. Records, such as the pair ``(node, False)``, do not count."""
+    """Return whether a collection contains False. Records such as ``(node, False)`` do not count."""
     return any(
         item is False
         or (depth < 3 and type(item) in (list, tuple) and _is_all_truths(item) and _holds_false(item, depth + 1))

@@ -1,4 +1,4 @@
-"""A live actor under the checker: what happens to it is dictated, and what it does is recorded."""
+"""The checker's runtime: it feeds a live actor with given events and choices, and records the effects."""
 
 from __future__ import annotations
 
@@ -17,20 +17,18 @@ from conclave.actors.runtime import Awaited, Runtime
 from conclave.actors.snapshot import Snapshot
 
 REQUEST_NUMBERS = 4
-"""Numbers of requests are used again after so many: with ever new ones, the states would not end."""
+"""Request numbers wrap around here, which keeps the state space finite."""
 MOST_EFFECTS = 200
-"""The most messages, and the most calls of ``choose``, in one step."""
+"""Maximum number of messages, and of calls of ``choose``, in one step."""
 
 
 class Clock(Enum):
-    """The name of the timer that stands for an actor's clock: it counts down to the tick after ``last_tick``."""
+    """Names the timer that models an actor's clock. It counts down to the tick after ``last_tick``."""
 
     clock = 0
 
 
 class Kind(IntEnum):
-    """What can happen to an actor."""
-
     START = 0
     MESSAGE = 1
     TIMEOUT = 2
@@ -39,15 +37,17 @@ class Kind(IntEnum):
 
 @dataclass(eq=False)
 class Message:
-    """A message; there is one object for all that are equal. Receivers get copies of ``value``."""
+    """The one object for all equal messages. Receivers get copies of ``value``."""
 
     value: Any
 
 
 class Event(NamedTuple):
-    """what: the ``Message``, or the name of the timer. suspected: a bit for each whom the detector suspects.
+    """An input of an actor.
 
-    now: what the clock shows, if it runs.
+    payload: the message, or the name of the timer.
+    suspected: a bit mask of the actors that the failure detector suspects.
+    now: the actor's clock, if it is running.
     """
 
     kind: Kind
@@ -58,7 +58,7 @@ class Event(NamedTuple):
 
 
 class Move(NamedTuple):
-    """An event and how it goes. choices: the answers to ``choose``. cut: a crash after so many messages, if not 0."""
+    """An event with the results of ``choose``. If ``cut`` is not 0, the actor crashes after that many messages."""
 
     event: Event
     choices: tuple[int, ...] = ()
@@ -66,28 +66,28 @@ class Move(NamedTuple):
 
 
 class Process(Runtime):
-    """One node or party with a single history. Its public attributes tell of its last move."""
+    """One node or party with a single history. Its public attributes describe its last move."""
 
-    def __init__(self, cast: Cast, me: int) -> None:
-        super().__init__(cast, me, {})
+    def __init__(self, config: Cast, me: int) -> None:
+        super().__init__(config, me, {})
         self.timers: dict[Hashable, bool] = {}
-        """Those that run, and whether each counts ticks."""
+        """The running timers, each with whether it counts ticks."""
         self.has_started = self.has_requested = False
         self._reset(Move(Event(Kind.CRASH)))
 
-    def _reset(self, move: Move, notes_disk: bool = False) -> None:
-        self._move, self._notes_disk = move, notes_disk
+    def _reset(self, move: Move, records_disk: bool = False) -> None:
+        self._move, self._notes_disk = move, records_disk
         self._at_cut: tuple[dict[Any, Any], int] | None = None
         self.sent: list[tuple[int, Any]] = []
         self.ticks: dict[Hashable, int] = {}
-        """The timers whose ticks are set, and to what."""
+        """The timers set in this move, with their ticks."""
         self.chosen: list[tuple[int, Sequence[Any]]] = []
         self.disks: list[Hashable] = []
-        """A picture of the disk at each message, if that was asked for."""
+        """A snapshot of the disk at each sent message, if requested."""
         self.asks_detector = self.asks_clock = False
 
     def take(self, move: Move, notes_disk: bool = False) -> None:
-        """Let something happen; raises what the actor raises."""
+        """Execute a move. Exceptions of the actor propagate."""
         self._reset(move, notes_disk)
         event = move.event
         if event.kind is Kind.START:
@@ -111,23 +111,23 @@ class Process(Runtime):
         self.disk, self.sent, self.request_number = disk, sent, request_number % REQUEST_NUMBERS
 
     def close(self) -> None:
-        """End ``run`` here and now: left to the garbage collector, its ``finally`` blocks would run at any time."""
+        """Close ``run`` now; the garbage collector would execute its ``finally`` blocks at an arbitrary time."""
         task, self.task = self.task, None
         if task is not None:
             with suppress(Exception):
                 task.close()
 
     def picture(self, snapshot: Snapshot, is_whole: bool = False) -> Hashable:
-        """All that its future depends on; is_whole: with what the actor's ``state`` leaves out."""
-        actor, of = self.actor, snapshot.skip(self, self.actor).of
-        own: Hashable = self.has_started
+        """Return everything that the actor's future depends on; if ``is_full``, also what ``state()`` omits."""
+        actor, freeze = self.actor, snapshot.skip(self, self.actor).of
+        attributes: Hashable = self.has_started
         if actor is not None:
             state = actor if is_whole else state_of(actor)
-            own = snapshot.attributes(actor) if state is actor else of(state), of(view_of(actor))
-        rest = of((self.disk, self.task, self.mailbox)), self.waiting, self.request_number
-        return self.me, frozenset(self.timers.items()), own, rest
+            attributes = snapshot.attributes(actor) if state is actor else freeze(state), freeze(view_of(actor))
+        rest = freeze((self.disk, self.task, self.mailbox)), self.waiting, self.request_number
+        return self.me, frozenset(self.timers.items()), attributes, rest
 
-    # What the actor gets.
+    # The Runtime interface
 
     def send(self, target: int, message: Any) -> None:
         if len(self.sent) == MOST_EFFECTS:
@@ -157,10 +157,10 @@ class Process(Runtime):
     def choose(self, options: Sequence[Any]) -> int:
         if len(options) == 1:
             return 0
-        wanted, at = self._move.choices, len(self.chosen)
-        if at == MOST_EFFECTS:
+        dictated, index = self._move.choices, len(self.chosen)
+        if index == MOST_EFFECTS:
             raise RuntimeError(f"one step calls choose more than {MOST_EFFECTS} times")
-        self.chosen.append((min(wanted[at], len(options) - 1) if at < len(wanted) else 0, options))
+        self.chosen.append((min(dictated[index], len(options) - 1) if index < len(dictated) else 0, options))
         return self.chosen[-1][0]
 
     def suspects(self, j: int) -> bool:
@@ -183,12 +183,11 @@ class Process(Runtime):
 
 
 def disk_picture(disk: dict[Any, Any]) -> Hashable:
-    """What tells whether a disk has been written to."""
     return Snapshot({}, id).of(disk) if disk else None
 
 
 def _unwatched(function: Any, *arguments: Any) -> Any:
-    """Conclave's own work inside of a step, which profiling and tracing would only slow down."""
+    """Call Conclave's own code within a step without profiling and tracing, which would only slow it down."""
     watch, tracer = sys.getprofile(), sys.gettrace()
     sys.setprofile(None)
     is_traced = isinstance(getattr(tracer, "__self__", None), LineTracer)

@@ -1,4 +1,4 @@
-"""Runs that the engines report, taken again by live actors: to confirm them, and to watch them in a debugger."""
+"""Replays reported runs on live actors, to confirm them or to step through them in a debugger."""
 
 from __future__ import annotations
 
@@ -21,50 +21,49 @@ from conclave.language.tables import PYTHON
 from conclave.runs.trace import Trace, TraceStep
 
 _ROUNDS = 3
-"""So often live actors go round the loop of a lasso."""
+"""Number of times that the loop of a lasso is replayed."""
 
 
 def _moves(trace: Trace) -> list[tuple[TraceStep, Local, Outcome]]:
     model = trace.model
     if not isinstance(model, ActorSystem):
         raise UsageError(f"{type(model).__name__} is a model: only runs of an Actor are replayed on live objects")
-    found = ((step, outcome_of(model, step.rule, step.step, step.before)) for step in trace)
-    return [(step, *pair) for step, pair in found if pair is not None]
+    results = ((step, outcome_of(model, step.rule, step.step, step.before)) for step in trace)
+    return [(step, *pair) for step, pair in results if pair is not None]
 
 
 def confirm(trace: Trace) -> None:
-    """Raise ``ModelMistake`` unless live actors do what the tables say in each step of a run."""
+    """Raise ``ModelMistake`` unless live actors agree with the tables in every step of a run."""
     assert isinstance(trace.model, ActorSystem)
     moves = _moves(trace)
-    loop = [] if trace.loop_start is None else [one for one in moves if one[0].number > trace.loop_start]
+    loop = [] if trace.loop_start is None else [move for move in moves if move[0].number > trace.loop_start]
     Audit(trace.model._tables).follow([(local, outcome) for _, local, outcome in moves + loop * (_ROUNDS - 1)])
 
 
 def classes_of(model: Model) -> list[type[Actor]]:
-    """The classes of the nodes and parties of a model."""
     assert isinstance(model, ActorSystem)
     return list(dict.fromkeys(model._tables.behavior.cast.kinds))
 
 
 @contextmanager
 def ready_for(model: Model, step: TraceStep) -> Iterator[Callable[[], object]]:
-    """A function by which a live actor takes one step of a run, in silence."""
+    """Yield a function that silently executes one step of a run on a live actor."""
     assert isinstance(model, ActorSystem)
-    found = outcome_of(model, step.rule, step.step, step.before)
-    if found is None or found[1].move is None:
+    result = outcome_of(model, step.rule, step.step, step.before)
+    if result is None or result[1].move is None:
         yield lambda: None
         return
     with (
         PYTHON,
         silenced(),
-        closing(model._tables.behavior.replay(found[0])) as process,
+        closing(model._tables.behavior.replay(result[0])) as process,
         suppress(Exception, SystemExit),
     ):
-        yield partial(process.take, found[1].move)
+        yield partial(process.take, result[1].move)
 
 
 def replay(trace: Trace, before_step: Callable[[TraceStep], None] | None = None) -> Actors:
-    """Take a run with live actors in this thread, and return them. They print, raise and stop at breakpoints."""
+    """Replay a run in this thread and return the live actors. Output, exceptions and breakpoints are not caught."""
     moves = _moves(trace)
     assert isinstance(trace.model, ActorSystem)
     numbering = trace.model._tables.numbering
@@ -81,7 +80,7 @@ def replay(trace: Trace, before_step: Callable[[TraceStep], None] | None = None)
 
 
 def debug(trace: Trace) -> None:
-    """Replay a run under ``pdb``, which stops where each step enters the author's code, and at an exception."""
+    """Replay a run under ``pdb``, stopping when a step enters the user's code and at exceptions."""
     import pdb
     import sys
     import traceback
@@ -120,8 +119,7 @@ def debug(trace: Trace) -> None:
         sys.settrace(before)
 
 
-def _entries(kinds: list[type[Actor]]) -> set[CodeType]:
-    """The author's handlers."""
+def _entries(classes: list[type[Actor]]) -> set[CodeType]:
     names = ("on_start", "on_restart", "on_message", "on_timeout", "on_request", "run")
-    methods = [inspect.unwrap(getattr(kind, name)) for kind in kinds for name in names]
-    return {one.__code__ for one in methods if inspect.isfunction(one) and one.__module__ != Actor.__module__}
+    methods = [inspect.unwrap(getattr(cls, name)) for cls in classes for name in names]
+    return {f.__code__ for f in methods if inspect.isfunction(f) and f.__module__ != Actor.__module__}

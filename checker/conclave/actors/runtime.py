@@ -1,4 +1,4 @@
-"""What calls an actor's handlers and drives its ``run``: the same code under the checker and on a real network."""
+"""Calls an actor's handlers and drives its ``run``. The checker and the network host share this code."""
 
 from __future__ import annotations
 
@@ -23,14 +23,12 @@ class Request:
 
 @dataclass(frozen=True)
 class Reply:
-    """The answer to the request with this number."""
-
     number: int
     body: Any
 
 
 class Awaited(Enum):
-    """What ``run`` waits for. Each is also the name of the timer that ends the wait."""
+    """The operations that ``run`` can await. Each also names the timer that ends the wait."""
 
     sleep = 0
     receive = 1
@@ -39,7 +37,7 @@ class Awaited(Enum):
 
 @dataclass(frozen=True)
 class Wait:
-    """What ``run`` yields to its runtime."""
+    """The object that ``run`` yields to its runtime."""
 
     what: Awaited
     source: int | None = None
@@ -52,67 +50,65 @@ _current = threading.local()
 
 
 def running() -> Any:
-    """The actor whose step is being taken: for fake clocks, files and transports that a library calls."""
+    """Return the actor whose step is executing, for fake clocks, files and transports that a library calls."""
     return _current.runtime.actor
 
 
 class Runtime(ABC):
     """The process of one node or party. ``actor`` is None until it starts, and while it is down."""
 
-    def __init__(self, cast: Cast, me: int, disk: dict[Any, Any]) -> None:
-        self.cast, self.me, self.disk = cast, me, disk
+    def __init__(self, config: Cast, me: int, disk: dict[Any, Any]) -> None:
+        self.cast, self.me, self.disk = config, me, disk
         self.actor: Actor | None = None
         self.task: Coroutine[Any, Any, None] | None = None
         self.waiting: Wait | None = None
         self.mailbox: list[tuple[int, Any]] = []
-        """Messages that have arrived while ``run`` did something else, if there is no ``on_message``."""
+        """Messages that arrived while ``run`` was not receiving, if there is no ``on_message``."""
         self.request_number = 0
 
-    # What the surroundings provide.
+    # Provided by subclasses
 
     @abstractmethod
     def send(self, target: int, message: Any) -> None:
-        """Put a copy of a message on its way."""
+        """Send a copy of a message."""
 
     @abstractmethod
     def start_timer(self, name: Hashable, ticks: int | None) -> None:
-        """Start a timer, in place of one with the same name."""
+        """Start a timer, replacing one with the same name."""
 
     @abstractmethod
     def cancel_timer(self, name: Hashable) -> None:
-        """Stop a timer, if it runs."""
+        """Cancel a timer if it is running."""
 
     @abstractmethod
     def choose(self, options: Sequence[Any]) -> int:
-        """The place of one of the options."""
+        """Return the index of an option."""
 
     @abstractmethod
     def suspects(self, j: int) -> bool:
-        """What the failure detector says of another."""
+        """Return whether the failure detector suspects ``j``."""
 
     @abstractmethod
     def now(self) -> int:
-        """The ticks since this was first asked."""
+        """Return the ticks since the first call."""
 
     @abstractmethod
     def end_request(self, is_answered: bool) -> None:
         """Give the next request a number that no reply in transit has."""
 
-    # Steps.
+    # Steps
 
     def start(self, is_restart: bool) -> None:
-        """Make the actor, and call ``on_start`` or ``on_restart``."""
-        kind, _current.runtime = self.cast.kinds[self.me], self
-        actor = self.actor = kind.__new__(kind)
+        cls, _current.runtime = self.cast.kinds[self.me], self
+        actor = self.actor = cls.__new__(cls)
         object.__setattr__(actor, "_runtime", self)
-        kind.__init__(actor)
+        cls.__init__(actor)
         (actor.on_restart if is_restart else actor.on_start)()
-        if defines(kind, "run"):
+        if defines(cls, "run"):
             self.task = actor.run()
             self._resume(None)
 
     def deliver(self, sender: int, message: Any) -> None:
-        """A message arrives."""
         actor, _current.runtime = self.actor, self
         assert actor is not None
         if isinstance(message, Request):
@@ -129,7 +125,6 @@ class Runtime(ABC):
             self.mailbox.append((sender, message))
 
     def expire(self, timer: Hashable) -> None:
-        """A timer expires."""
         actor, _current.runtime = self.actor, self
         assert actor is not None
         self.cancel_timer(timer)
@@ -156,10 +151,10 @@ class Runtime(ABC):
             raise problem
         self.waiting = waiting
 
-    # What an actor asks for.
+    # Called by actors
 
     def set_timer(self, name: Hashable, ticks: int | None) -> None:
-        """Start a timer; raises ``ValueError`` for what is no number of ticks."""
+        """Start a timer. Raise ``ValueError`` for invalid ``ticks``."""
         if ticks is not None and not (isinstance(ticks, int) and 0 <= ticks < 1 << 30):
             raise ValueError(f"a timer takes a whole number of ticks, at least 0, not {ticks!r}")
         self.start_timer(name, ticks)

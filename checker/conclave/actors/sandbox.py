@@ -1,6 +1,6 @@
-"""How the code of actors runs under the checker: silent, without clocks, chance or I/O, and not forever.
+"""Runs actor code for the checker: output is captured, clocks, randomness and I/O are refused, and time is limited.
 
-This tells an author what tables cannot stand for. It is no defense against hostile code.
+This tells the user about behavior that tables cannot represent. It is no defense against hostile code.
 """
 
 from __future__ import annotations
@@ -37,7 +37,7 @@ _BUILT_IN = {
     **dict.fromkeys(("_thread.start_new_thread", "_thread.start_joinable_thread", "_asyncio"), _THREADS),
     **dict.fromkeys(("posix.fspath", "posix._path_normpath")),
 }
-"""What a function written in C does, by its name or by its module."""
+"""The (effect, remedy) of C functions, by name or by module. None exempts a function."""
 
 _MODULES = {
     **dict.fromkeys(("random", "secrets", "numpy.random"), _CHANCE),
@@ -50,32 +50,32 @@ _EXCUSED = ("importlib", "_frozen_importlib", "linecache", "warnings", "logging"
 _HARMLESS_OWNERS = {list, dict, set, frozenset, str, bytes, tuple, int}
 
 SECONDS = 5.0
-"""A step that has not ended after so much processor time, or twelve times as long by the clock, counts as endless."""
+"""Limit on a step's processor time. The limit on wall-clock time is twelve times as long."""
 
 
 class Refused(BaseException):
-    """Ends a step that does what cannot be checked. No ``except Exception`` of an actor catches it."""
+    """Aborts a step that cannot be checked. An actor's ``except Exception`` does not catch it."""
 
 
 class Endless(BaseException):
-    """Ends a step that takes too long."""
+    """Aborts a step that takes too long."""
 
 
 def authors_place(frame: FrameType | None) -> Position | None:
-    """The innermost line that is neither Python's nor Conclave's."""
+    """Return the innermost line outside of the standard library and Conclave."""
     while frame is not None and (is_python(frame.f_globals.get("__name__")) or is_tool(frame.f_code.co_filename)):
         frame = frame.f_back
     return None if frame is None else Position(frame.f_code.co_filename, frame.f_lineno, 1)
 
 
 class Watch:
-    """A profile function: it refuses calls, under whichever name they were imported, and tells of new functions."""
+    """A profile function that refuses forbidden calls under any alias, and reports new functions to ``shared``."""
 
     def __init__(self, shared: SharedData) -> None:
         self._shared = shared
         self._met: dict[int, CodeType] = {}
         self.refusal: ModelMistake | None = None
-        """Kept here, since a bare ``except`` may catch ``Refused``."""
+        """Stored here because a bare ``except`` may swallow ``ForbiddenCall``."""
 
     def __call__(self, frame: FrameType, event: str, function: Any) -> None:
         if event == "call":
@@ -84,35 +84,35 @@ class Watch:
         elif event == "c_call" and type(owner := function.__self__) not in _HARMLESS_OWNERS:
             if isinstance(owner, ModuleType):
                 name = f"{owner.__name__}.{function.__name__}"
-                does = _BUILT_IN.get(name, _BUILT_IN.get(owner.__name__))
+                effect = _BUILT_IN.get(name, _BUILT_IN.get(owner.__name__))
             elif isinstance(owner, type):
                 name = f"{owner.__name__}.{function.__name__}"
-                does = _BUILT_IN.get(name)
+                effect = _BUILT_IN.get(name)
             else:
-                name, does = function.__qualname__, _use_of(owner)
-            if does is not None:
-                self._refuse(frame, name.replace("posix.", "os.").removeprefix("io.").removeprefix("_io."), does)
+                name, effect = function.__qualname__, _use_of(owner)
+            if effect is not None:
+                self._refuse(frame, name.replace("posix.", "os.").removeprefix("io.").removeprefix("_io."), effect)
 
     def _meet(self, frame: FrameType) -> None:
         code, module = frame.f_code, frame.f_globals.get("__name__") or ""
-        does = _THREADS if code in _WAITS else _MODULES.get(module.partition(".")[0]) or _MODULES.get(module)
-        if does is not None and module != "asyncio.coroutines":  # which only tells what is a coroutine
-            self._refuse(frame, f"{module.partition('.')[0]}.{code.co_qualname}", does)
+        effect = _THREADS if code in _WAITS else _MODULES.get(module.partition(".")[0]) or _MODULES.get(module)
+        if effect is not None and module != "asyncio.coroutines":  # that module only inspects objects
+            self._refuse(frame, f"{module.partition('.')[0]}.{code.co_qualname}", effect)
         elif is_python(module) or is_tool(code.co_filename):
             self._met[id(code)] = code
         elif not _is_excused(frame):
             self._met[id(code)] = code
             self._shared.meet(frame)
 
-    def _refuse(self, frame: FrameType, name: str, does: tuple[str, str]) -> None:
+    def _refuse(self, frame: FrameType, name: str, effect: tuple[str, str]) -> None:
         if not _is_excused(frame) and not is_tool(frame.f_code.co_filename):  # such as a handler of signals
-            problem = f"the actor calls {name}: a check cannot depend on {does[0]}"
-            self.refusal = ModelMistake(problem, does[1], authors_place(frame))
+            problem = f"the actor calls {name}: a check cannot depend on {effect[0]}"
+            self.refusal = ModelMistake(problem, effect[1], authors_place(frame))
             raise Refused
 
 
 def _use_of(owner: Any) -> tuple[str, str] | None:
-    """What a method of an object does that was made before the check."""
+    """Return the (effect, remedy) of calling a method of an object that was created before the check."""
     if isinstance(owner, _random.Random):
         return _CHANCE
     is_file = isinstance(owner, io.IOBase) and not isinstance(owner, io.StringIO | io.BytesIO)
@@ -120,7 +120,7 @@ def _use_of(owner: Any) -> tuple[str, str] | None:
 
 
 def _is_excused(frame: FrameType | None) -> bool:
-    """Whether Python is importing a module or wording a warning, inside of the step."""
+    """Return whether the call comes from an import, a warning or logging within the step."""
     while frame is not None and frame.f_code is not watched.__code__:
         if (frame.f_globals.get("__name__") or "").startswith(_EXCUSED):
             return True
@@ -128,26 +128,26 @@ def _is_excused(frame: FrameType | None) -> bool:
     return False
 
 
-def watched(watch: Watch, function: Any, *arguments: Any) -> Any:
-    """Call a function of an actor. Raises ``ModelMistake`` if it is refused, ``Endless`` if it does not return."""
-    before, watch.refusal = sys.getprofile(), None
-    collects = gc.isenabled()
+def watched(monitor: Watch, function: Any, *arguments: Any) -> Any:
+    """Call actor code. Raise ``ModelMistake`` for a forbidden call, and ``StepTimeout`` if it does not return."""
+    before, monitor.refusal = sys.getprofile(), None
+    gc_was_enabled = gc.isenabled()
     gc.disable()  # the finalizers and callbacks of a collection are not the actor's
     _WATCHDOG.begin()
-    sys.setprofile(watch)
+    sys.setprofile(monitor)
     try:
         return function(*arguments)
     finally:
         sys.setprofile(before if callable(before) else None)  # cProfile's cannot be put back
         _WATCHDOG.step = None
-        if collects:
+        if gc_was_enabled:
             gc.enable()
-        if watch.refusal is not None:
-            raise watch.refusal from None
+        if monitor.refusal is not None:
+            raise monitor.refusal from None
 
 
 class _Watchdog:
-    """A thread that lives while steps are taken, and raises ``Endless`` in one that does not end."""
+    """A thread that lives while steps execute, and raises ``StepTimeout`` in a step that takes too long."""
 
     def __init__(self) -> None:
         self.step: tuple[int, int] | None = None
@@ -178,23 +178,23 @@ _WATCHDOG = _Watchdog()
 
 @contextmanager
 def silenced() -> Iterator[io.StringIO]:
-    """While the block runs, what is printed or logged, at any level, goes to the text that is yielded."""
+    """Redirect everything printed or logged, at any level, to the yielded buffer."""
     text, logger, module = io.StringIO(), logging.Logger, vars(logging)
 
-    def log(self: logging.Logger, level: int, message: object, arguments: Any, *more: Any, **named: Any) -> None:
+    def log(self: logging.Logger, level: int, message: object, arguments: Any, *rest: Any, **keywords: Any) -> None:
         try:
-            words = logging.LogRecord(self.name, level, "", 0, message, arguments, None).getMessage()
+            line = logging.LogRecord(self.name, level, "", 0, message, arguments, None).getMessage()
         except (TypeError, ValueError, KeyError):  # as in logging itself, a wrong format stops nothing
-            words = f"{message} {arguments}"
-        text.write(f"{logging.getLevelName(level)} {words}\n")
+            line = f"{message} {arguments}"
+        text.write(f"{logging.getLevelName(level)} {line}\n")
 
-    before = sys.stdout, sys.stderr, sys.breakpointhook, logger._log, logger.isEnabledFor, module["basicConfig"]
-    now = text, text, _nothing, log, lambda self, level: True, _nothing
+    originals = sys.stdout, sys.stderr, sys.breakpointhook, logger._log, logger.isEnabledFor, module["basicConfig"]
+    replacements = text, text, _nothing, log, lambda self, level: True, _nothing
     try:
-        _put(*now)
+        _put(*replacements)
         yield text
     finally:
-        _put(*before)
+        _put(*originals)
 
 
 def _put(out: Any, error: Any, breakpoint: Any, log: Any, is_enabled: Any, configure: Any) -> None:
@@ -202,5 +202,5 @@ def _put(out: Any, error: Any, breakpoint: Any, log: Any, is_enabled: Any, confi
     logging.Logger._log, logging.Logger.isEnabledFor = log, is_enabled  # type: ignore[method-assign]
 
 
-def _nothing(*arguments: Any, **named: Any) -> None:
+def _nothing(*arguments: Any, **keywords: Any) -> None:
     """Stands in for ``breakpoint`` and ``logging.basicConfig``."""

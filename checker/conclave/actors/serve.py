@@ -1,4 +1,4 @@
-"""``serve``: run one actor for real."""
+"""``serve``: runs one actor on a real network."""
 
 from __future__ import annotations
 
@@ -17,11 +17,11 @@ from conclave.language.params import Param, Parameter
 LOOPBACK, FIRST_PORT, TICK, PATIENCE = "127.0.0.1", 7400, 0.1, 10.0
 
 
-def parameters_of(kind: type[Actor]) -> dict[str, Parameter]:
-    """The parameters that matter outside of the checker: ``n``, and those of the class."""
+def parameters_of(cls: type[Actor]) -> dict[str, Parameter]:
+    """Return the parameters that matter outside of the checker: ``n`` and those of the class."""
     nodes: Any = Param(3, "nodes", least=1)
     nodes.name = "n"
-    return {"n": nodes} | {name: one for name, one in declarations(kind).items() if isinstance(one, Parameter)}
+    return {"n": nodes} | {name: item for name, item in declarations(cls).items() if isinstance(item, Parameter)}
 
 
 async def serve(
@@ -35,27 +35,30 @@ async def serve(
     patience: float = PATIENCE,
     **parameters: Any,
 ) -> None:
-    """Run the node ``me``, or the party of that name, until this is cancelled or a handler raises.
+    """Run the node or party ``me`` until it is cancelled or a handler raises an exception.
 
-    disk: its file. addresses: ``host:port`` of each node and party; by default, loopback from ``port`` on.
-    tick: in seconds. patience: seconds that a first start waits for the others. All else are parameters of the class.
+    disk: the file for its stable storage.
+    addresses: ``host:port`` of each node and party; by default, consecutive loopback ports from ``port``.
+    tick: the length of a tick in seconds.
+    patience: the seconds that a first start waits for the other actors.
+    parameters: the parameters of the class.
     """
     known = parameters_of(kind)
     for name in parameters.keys() - known.keys():
         raise UsageError(f"{kind.__name__} has no parameter {name}{nearest(name, known)} (it has {', '.join(known)})")
-    values = {name: one.default for name, one in known.items()}
+    values = {name: param.default for name, param in known.items()}
     for name, value in parameters.items():
         values[name] = known[name].parse(value) if isinstance(value, str) else known[name].accept(value)
-    cast = cast_of(kind, values)
-    numbers = {str(k): k for k in range(cast.size)} | {name: k for k, name in enumerate(cast.names)}
+    config = cast_of(kind, values)
+    numbers = {str(k): k for k in range(config.size)} | {name: k for k, name in enumerate(config.names)}
     if str(me) not in numbers:
-        raise UsageError(f"there is no node or party {me}: there are {', '.join(cast.names)}")
+        raise UsageError(f"there is no node or party {me}: there are {', '.join(config.names)}")
     if not 0 < tick < 1e6 or not patience >= 0:
         raise UsageError("a tick takes more than 0 seconds, and the patience at least 0")
-    places = [_address(one) for one in addresses or [f"{LOOPBACK}:{port + k}" for k in range(cast.size)]]
-    if len(set(places)) != cast.size or len(places) != cast.size:
-        raise UsageError(f"give {cast.size} different addresses, one for each of {', '.join(cast.names)}")
-    await Host(cast, numbers[str(me)], places, Path(disk), tick, patience).run()
+    endpoints = [_address(text) for text in addresses or [f"{LOOPBACK}:{port + k}" for k in range(config.size)]]
+    if len(set(endpoints)) != config.size or len(endpoints) != config.size:
+        raise UsageError(f"give {config.size} different addresses, one for each of {', '.join(config.names)}")
+    await Host(config, numbers[str(me)], endpoints, Path(disk), tick, patience).run()
 
 
 def _address(text: str) -> Address:

@@ -1,8 +1,8 @@
-"""A hashable picture of a graph of objects. It is only compared, never turned back into objects.
+"""Hashable snapshots of object graphs, used only for comparison.
 
-Two pictures are equal if code cannot tell the graphs apart, except by ``id`` or by the order of sets and attributes.
-The order of a dict counts, and so does which mutable objects are shared. A class is not asked what its state is:
-``__eq__`` and ``__getstate__`` may leave something out.
+Two snapshots are equal if code cannot distinguish the graphs, except by ``id`` or by the order of sets and attributes.
+Dict order and aliasing of mutable objects are significant. ``__eq__`` and ``__getstate__`` are not used, since they may
+omit state.
 """
 
 from __future__ import annotations
@@ -64,20 +64,21 @@ _CONTENTS: dict[type, Callable[[Any], Any]] = {
     type(threading.Lock()): lambda value: value.locked(),
     type(threading.RLock()): lambda value: re.findall(r"count=\d+", repr(value))[0],
 }
-"""What objects hold besides attributes, by the class written in C that they are derived from."""
+"""Extracts an object's state besides its attributes, by its C base class."""
 
 _WRAPPERS = {
     *("dict_keys", "dict_values", "dict_items", "odict_keys", "odict_values", "odict_items", "mappingproxy"),
     *("coroutine_wrapper", "async_generator_asend"),
 }
-"""Python's own classes whose objects are nothing but what they refer to."""
+"""Built-in classes whose state is exactly the objects that they refer to."""
 
 
 class Snapshot:
-    """Takes one picture. known: by ``id``, objects not to look into, and what stands for them.
+    """Takes one snapshot.
 
-    opaque: gives what stands for an object whose state cannot be read; without it, ``Unseen`` is raised.
-    is_ordered: whether the order of sets counts.
+    known: placeholders, by ``id``, for objects that must not be traversed.
+    opaque: returns a placeholder for an unreadable object; without it, ``UnreadableState`` is raised.
+    is_ordered: whether the iteration order of sets is significant.
     """
 
     def __init__(
@@ -85,45 +86,42 @@ class Snapshot:
     ) -> None:
         self._known, self._opaque, self._is_ordered = known, opaque, is_ordered
         self.seen: dict[int, tuple[int, Any]] = {}
-        """The mutable objects so far, each with its number. They are held, so that no other gets their ``id``."""
+        """The mutable objects visited, with their numbers. Holding them prevents reuse of their ``id``."""
         self.size = 0
 
     def skip(self, *objects: Any) -> Snapshot:
-        """Do not look into these."""
-        for one in objects:
-            self.seen[id(one)] = len(self.seen), one
+        for obj in objects:
+            self.seen[id(obj)] = len(self.seen), obj
         return self
 
     def of(self, value: Any) -> Hashable:
-        """The picture of a value."""
-        kind: Any = type(value)
+        cls: Any = type(value)
         self.size += 1
-        if kind in _PLAIN:
+        if cls in _PLAIN:
             plain: Hashable = value
             return plain
-        if kind is tuple:
-            return (kind, *map(self.of, value))
-        if kind is bool or kind is float:
-            return kind, repr(value)
+        if cls is tuple:
+            return (cls, *map(self.of, value))
+        if cls is bool or cls is float:
+            return cls, repr(value)
         if id(value) in self.seen:
             return "again", self.seen[id(value)][0]
-        if issubclass(kind, _BY_IDENTITY) or kind in _BY_IDENTITY_IN_C:
-            return kind, value
-        base, is_value, _ = layout(kind)
-        if not is_value or (kind is types.FunctionType and vars(value)):
+        if issubclass(cls, _BY_IDENTITY) or cls in _BY_IDENTITY_IN_C:
+            return cls, value
+        base, is_value, _ = layout(cls)
+        if not is_value or (cls is types.FunctionType and vars(value)):
             if id(value) in self._known and not is_value:
                 return "shared", self._known[id(value)]
             self.seen[id(value)] = len(self.seen), value
         try:
-            return kind, self.attributes(value), self._contents(base, value)  # asking for __dict__ may create it
+            return cls, self.attributes(value), self._contents(base, value)  # accessing __dict__ may create it
         except Unseen:
             if self._opaque is None:
                 raise
-            return kind, self._opaque(value)
+            return cls, self._opaque(value)
 
     def attributes(self, value: Any) -> Hashable:
-        """The picture of what is in the ``__dict__`` and the slots of an object."""
-        return tuple((name, self.of(one)) for name, one in sorted(attributes_of(value).items()))
+        return tuple((name, self.of(member)) for name, member in sorted(attributes_of(value).items()))
 
     def _contents(self, base: Any, value: Any) -> Hashable:
         if base is set or base is frozenset:
@@ -148,57 +146,56 @@ class Snapshot:
     def _elements(self, elements: list[Any]) -> Hashable:
         if self._is_ordered:
             return tuple(map(self.of, elements))
-        if all(type(one) in _PLAIN for one in elements):
+        if all(type(member) in _PLAIN for member in elements):
             self.size += len(elements)
             return frozenset(elements)
         return tuple(map(self.of, sorted(elements, key=self._rank)))
 
     def _rank(self, element: Any) -> str:
-        """What puts the elements of equal sets into the same order."""
-        aside = Snapshot(self._known, self._opaque)
-        aside.seen = dict(self.seen)
-        return repr(aside.of(element))
+        """Return a key that orders the elements of equal sets identically."""
+        scratch = Snapshot(self._known, self._opaque)
+        scratch.seen = dict(self.seen)
+        return repr(scratch.of(element))
 
 
 @cache
-def layout(kind: type) -> tuple[type, bool, tuple[Any, ...]]:
-    """The class written in C that a class is derived from, whether its objects are immutable, and its slots."""
-    base = next(one for one in kind.__mro__ if not one.__flags__ & _HEAP_TYPE or _is_in_c(one))
+def layout(cls: type) -> tuple[type, bool, tuple[Any, ...]]:
+    """Return a class's C base class, whether its instances are immutable, and its slots."""
+    base = next(ancestor for ancestor in cls.__mro__ if not ancestor.__flags__ & _HEAP_TYPE or _is_in_c(ancestor))
     slots = tuple(
-        one
-        for owner in kind.__mro__
+        member
+        for owner in cls.__mro__
         if "__slots__" in vars(owner)
-        for one in vars(owner).values()
-        if isinstance(one, types.MemberDescriptorType)
+        for member in vars(owner).values()
+        if isinstance(member, types.MemberDescriptorType)
     )
-    options = getattr(kind, "__dataclass_params__", None)
+    options = getattr(cls, "__dataclass_params__", None)
     is_frozen = options is not None and options.frozen and options.eq
     is_library_value = base.__module__ in ("datetime", "decimal")
     return base, issubclass(base, (*_VALUES, *_METHODS)) or is_frozen or is_library_value, slots
 
 
 def _remembers_objects(cached: Any) -> bool:
-    """Whether a ``functools.cache`` has a mutable object in a key: then it holds a part of that object's state."""
-    keys = (key for one in gc.get_referents(cached) if type(one) is dict and one is not vars(cached) for key in one)
-    kinds: set[Any] = {type(part) for key in keys if isinstance(key, tuple | list) for part in key}
-    return any(not issubclass(kind, _BY_IDENTITY) and kind.__dictoffset__ and not layout(kind)[1] for kind in kinds)
+    """Return whether a ``functools.cache`` has a mutable object in a key, and so holds part of its state."""
+    keys = (key for ref in gc.get_referents(cached) if type(ref) is dict and ref is not vars(cached) for key in ref)
+    classes: set[Any] = {type(part) for key in keys if isinstance(key, tuple | list) for part in key}
+    return any(not issubclass(cls, _BY_IDENTITY) and cls.__dictoffset__ and not layout(cls)[1] for cls in classes)
 
 
-def _is_in_c(kind: type) -> bool:
+def _is_in_c(cls: type) -> bool:
     return any(
-        (isinstance(one, _IN_C) and one.__objclass__ is kind)
-        or (isinstance(one, types.BuiltinFunctionType) and one.__self__ is kind)
-        for one in vars(kind).values()
+        (isinstance(member, _IN_C) and member.__objclass__ is cls)
+        or (isinstance(member, types.BuiltinFunctionType) and member.__self__ is cls)
+        for member in vars(cls).values()
     )
 
 
 def attributes_of(value: Any) -> dict[str, Any]:
-    """What is in the ``__dict__`` and the slots of an object."""
-    kind: Any = type(value)
-    found = dict(object.__getattribute__(value, "__dict__")) if kind.__dictoffset__ else {}
-    for slot in layout(kind)[2]:
+    cls: Any = type(value)
+    attributes = dict(object.__getattribute__(value, "__dict__")) if cls.__dictoffset__ else {}
+    for slot in layout(cls)[2]:
         try:
-            found[slot.__name__] = slot.__get__(value)
+            attributes[slot.__name__] = slot.__get__(value)
         except AttributeError:  # it is not set
             continue
-    return found
+    return attributes

@@ -1,4 +1,4 @@
-"""Conditions in an actor's source that the configuration decides: parameters, constants, and faults that are off."""
+"""Constant evaluation of conditions in an actor's source, from parameters, constants and disabled faults."""
 
 from __future__ import annotations
 
@@ -17,13 +17,13 @@ _PURE = {function.__name__: function for function in (len, range, min, max, abs,
 
 
 class Switches:
-    """Evaluates expressions of one class as far as they are the same in all states."""
+    """Evaluates the expressions of one class that have the same value in all states."""
 
-    def __init__(self, cast: Cast, kind: type, module: ast.Module, has_suspicions: bool) -> None:
-        self._cast, self._kind, self._has_suspicions = cast, kind, has_suspicions
-        self._globals = vars(sys.modules[kind.__module__]) if kind.__module__ in sys.modules else {}
+    def __init__(self, config: Cast, cls: type, module: ast.Module, has_suspicions: bool) -> None:
+        self._cast, self._kind, self._has_suspicions = config, cls, has_suspicions
+        self._globals = vars(sys.modules[cls.__module__]) if cls.__module__ in sys.modules else {}
         self._assigned: defaultdict[str, list[ast.expr | None]] = defaultdict(list)
-        """For each name and attribute, all that the file assigns to it; None for a value that is not written out."""
+        """The values that the file assigns to each name and attribute; None for one that is not explicit."""
         values = {
             target: node.value
             for node in ast.walk(module)
@@ -39,12 +39,12 @@ class Switches:
                     self._assigned[name].append(values.get(node))
 
     def rules_out(self, test: ast.expr, wanted: bool) -> bool:
-        """Tell whether a condition never has the wanted truth value, for any actor of the class."""
-        members = [me for me, kind in enumerate(self._cast.kinds) if kind is self._kind]
+        """Return whether a condition never has the truth value ``wanted``, for any actor of the class."""
+        members = [me for me, cls in enumerate(self._cast.kinds) if cls is self._kind]
         return all(self._truth(test, me) is (not wanted) for me in members)
 
     def is_fixed(self, expression: ast.expr) -> bool:
-        """Tell whether an expression has the same value in all states."""
+        """Return whether an expression has the same value in all states."""
         return self._value(expression, self._cast.kinds.index(self._kind), 0) is not UNKNOWN
 
     def _truth(self, test: ast.expr, me: int) -> bool | None:
@@ -66,21 +66,21 @@ class Switches:
 
     def _value(self, expression: ast.expr, me: int, depth: int) -> Any:
         names: dict[str, Any] = {}
-        switches = self
+        evaluator = self
 
         class Substitution(ast.NodeTransformer):
             def visit(self, node: ast.AST) -> Any:
                 if not isinstance(node, ast.Name | ast.Attribute):
                     return self.generic_visit(node)
                 name = f"value{len(names)}"
-                names[name] = switches._look_up(node, me, depth)
+                names[name] = evaluator._look_up(node, me, depth)
                 return ast.Name(name, ast.Load())
 
         try:
             source = ast.unparse(Substitution().visit(ast.parse(f"({ast.unparse(expression)})", mode="eval")))
             is_known = all(value is not UNKNOWN for value in names.values())
             return eval(source, {"__builtins__": {}, **names}) if is_known else UNKNOWN
-        except Exception:  # it has a meaning only behind another condition, or inside of its function
+        except Exception:  # it is valid only under another condition, or within its function
             return UNKNOWN
 
     def _look_up(self, node: ast.expr, me: int, depth: int) -> Any:
@@ -108,9 +108,9 @@ class Switches:
 
     def _derived(self, name: str, me: int, depth: int) -> Any:
         """Return the value of a variable that is assigned once, from parameters: ``self.quorum = self.n // 2 + 1``."""
-        [source, *others] = self._assigned[name]
-        if others or source is None or depth > 4 or not any(isinstance(part, ast.Name) for part in ast.walk(source)):
-            return UNKNOWN  # a literal is an initial value, and that it never changes may be the mistake
+        [source, *rest] = self._assigned[name]
+        if rest or source is None or depth > 4 or not any(isinstance(part, ast.Name) for part in ast.walk(source)):
+            return UNKNOWN  # a literal is an initial value, and never changing it may be the bug
         value = self._value(source, me, depth + 1)
         return (
             value

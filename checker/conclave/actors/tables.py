@@ -1,4 +1,4 @@
-"""The live tables of one compiled model: the steps of actors, how each looks from outside, and their invariants."""
+"""The lookup tables of one compiled model, filled on demand: steps, observable views, and predicates of actors."""
 
 from __future__ import annotations
 
@@ -20,28 +20,28 @@ from conclave.language.source_places import position_of
 from conclave.language.tables import BITS, Table
 
 TABLES = Size("tables")
-"""The open size that stands for the whole ``Shape``: each of its values is one."""
+"""The open size whose values are the generations of ``TableShape``."""
 
 POSSIBLE, WITHIN, AFTER, TICKS = range(4)
-"""The fields of a step. After one for the ticks of each timer come the messages."""
+"""Fields of a step's row. The ticks of each timer follow, then the messages."""
 RUNNING, LEADER, TERM, RIGHTFUL, TIMERS = range(5)
-"""The fields of a view. After one for each timer come those for messages that timers wait for."""
+"""Fields of a view's row. The state of each timer follows, then one field per awaited message."""
 OFF, UNTIMED, TIMED = range(3)
 
 Question = Callable[[Actors], Sequence[bool]]
 
 
 class Tables:
-    """Tables with the room of one shape. questions: what is asked of all actors together, and how many answers."""
+    """The tables for one shape. ``predicates`` pairs each predicate on all actors with its number of results."""
 
-    def __init__(self, numbering: Numbering, generation: int, questions: Sequence[tuple[Question, int]]) -> None:
+    def __init__(self, numbering: Numbering, generation: int, predicates: Sequence[tuple[Question, int]]) -> None:
         self.numbering, self.behavior, self._generation = numbering, numbering.behavior, generation
         self.shape = shape = numbering.shape(generation)
         size, state_bits = self.behavior.cast.size, (shape.states - 1).bit_length()
         masks = 1 << size if shape.asks_detector else 1
         clocks = [timer for timer in shape.timed if numbering.timers[timer] is Clock.clock]
         self.clock = clocks[0] if clocks else -1
-        """The number of the timer that stands for a clock."""
+        """The number of the timer that models the clock; -1 if none."""
         self._ticks = self.behavior.cast.values["last_tick"] + 1
         self.radices = (
             self._ticks + 1 if clocks else 1,
@@ -51,19 +51,21 @@ class Tables:
             max(*shape.ways, 1),
             len(Sort),
         )
-        """A key of ``steps`` is a state and these digits: clock, the suspected, message or timer, sender, way, sort."""
+        """A key of ``steps`` is a state followed by the digits clock, suspected, message or timer, sender, outcome,
+        kind.
+        """
         if shape.states * math.prod(self.radices) > 1 << BITS or 2 * state_bits > BITS:
             raise UsageError("these actors have too many states and messages to number their steps: use fewer nodes")
         first = TICKS + shape.timers
         self.posts = tuple(tuple(accumulate(row, initial=first)) for row in shape.bursts)
-        """By source and target, the first field with a message."""
+        """For each source and target, the first field that holds a message."""
         ticks = [(shape.ticks + 1).bit_length() * (timer in shape.timed) for timer in range(shape.timers)]
         messages = [(shape.messages - 1).bit_length()] * (max(row[-1] for row in self.posts) - first)
         self.steps = Table(self._step, [1, 1, state_bits, *ticks, *messages], "the actor raises an exception")
         self._awaited = sorted(shape.awaited)
         fields = list(enumerate(self._awaited, TIMERS + shape.timers))
         self.awaited = tuple(
-            tuple(tuple((k, *one[2:]) for k, one in fields if one[:2] == (i, timer)) for timer in range(shape.timers))
+            tuple(tuple((k, *e[2:]) for k, e in fields if e[:2] == (i, timer)) for timer in range(shape.timers))
             for i in range(size)
         )
         self.watched = tuple(
@@ -74,28 +76,28 @@ class Tables:
         self.views = Table(self._view, widths, is_total=True)
         self.pairs = Table(self._pair, [1] * shape.timers, "awaits_actor raises an exception")
         self.folds = _folds(size, state_bits)
-        """For each actor, whether the states of those before it are replaced by one number, to leave room in a key."""
+        """For each actor, whether the states before it are interned as one number so that the key does not overflow."""
         self._prefixes: list[int] = []
         self.prefixes = Table(self._prefix, [BITS // 2], "there are too many combinations of states")
-        self.asked = [question for question, _ in questions]
+        self.asked = [predicate for predicate, _ in predicates]
         self.questions = tuple(
-            Table(partial(self._answers, question), [1] * count, "it raises an exception")
-            for question, count in questions
+            Table(partial(self._answers, predicate), [1] * count, "it raises an exception")
+            for predicate, count in predicates
         )
 
     def outcome(self, key: int) -> tuple[Local, Outcome | None]:
-        """The state that a key of ``steps`` starts from, and what comes of its event; None if there is no such way."""
+        """Decode a key of ``steps`` into its source state and its outcome, which is None if there is none."""
         digits = []
         for radix in reversed(self.radices):
             key, digit = divmod(key, radix)
             digits.append(digit)
-        number, way, sender, what, suspected, left = digits
-        numbering, sort = self.numbering, Sort(number)
-        named: Any = {Kind.MESSAGE: numbering.messages, Kind.TIMEOUT: numbering.timers}.get(sort.kind, [None])
+        number, choice, sender, payload, suspected, left = digits
+        numbering, lookup = self.numbering, Sort(number)
+        payloads: Any = {Kind.MESSAGE: numbering.messages, Kind.TIMEOUT: numbering.timers}.get(lookup.kind, [None])
         local = numbering.states[key]
-        now = self._ticks - left if Clock.clock in local.timers and sort is not Sort.CRASH else 0
-        found = numbering.outcomes(local, sort, Event(sort.kind, named[what], sender, suspected, now))
-        return local, found[way] if way < len(found) else None
+        now = self._ticks - left if Clock.clock in local.timers and lookup is not Sort.CRASH else 0
+        outcomes = numbering.outcomes(local, lookup, Event(lookup.kind, payloads[payload], sender, suspected, now))
+        return local, outcomes[choice] if choice < len(outcomes) else None
 
     def _step(self, key: int) -> list[int]:
         numbering, row = self.numbering, [0] * len(self.steps.widths)
@@ -113,10 +115,10 @@ class Tables:
         row[POSSIBLE], row[WITHIN], row[AFTER] = 1, outcome.after is not None, numbering.numbers[outcome.after or local]
         for timer, left in outcome.ticks:
             row[TICKS + numbering.timers.index(timer)] = left + 1
-        places = list(self.posts[local.me])
+        next_field = list(self.posts[local.me])
         for target, message in outcome.sent:
-            row[places[target]] = numbering.numbers[message]
-            places[target] += 1
+            row[next_field[target]] = numbering.numbers[message]
+            next_field[target] += 1
         return row
 
     def _view(self, number: int) -> list[int]:
@@ -131,16 +133,16 @@ class Tables:
         return [local.is_running, leader, local.term, local.is_rightful, *timers, *awaited]
 
     def _pair(self, key: int) -> list[int]:
-        local, other = (self.numbering.states[number] for number in divmod(key, self.shape.states))
-        found = [self.behavior.awaits(local, name, other) for name in self.numbering.timers[: self.shape.timers]]
-        return [*found, *[0] * (self.shape.timers - len(found))]
+        local, peer = (self.numbering.states[number] for number in divmod(key, self.shape.states))
+        held = [self.behavior.awaits(local, name, peer) for name in self.numbering.timers[: self.shape.timers]]
+        return [*held, *[0] * (self.shape.timers - len(held))]
 
     def _prefix(self, key: int) -> list[int]:
         self._prefixes.append(key)
         return [len(self._prefixes) - 1]
 
     def states_in(self, key: int) -> list[Local]:
-        """The state of each actor in a key of ``questions``."""
+        """Decode a key of ``questions`` into the state of each actor."""
         states = []
         for is_folded in reversed(self.folds):
             key, number = divmod(key, self.shape.states)
@@ -148,13 +150,12 @@ class Tables:
             key = self._prefixes[key] if is_folded else key
         return states[::-1]
 
-    def _answers(self, question: Question, key: int) -> Sequence[int]:
-        return self.answers(question, [self.behavior.live(local) for local in self.states_in(key)])
+    def _answers(self, predicate: Question, key: int) -> Sequence[int]:
+        return self.answers(predicate, [self.behavior.live(local) for local in self.states_in(key)])
 
-    def answers(self, question: Question, processes: Sequence[Process]) -> Sequence[bool]:
-        """What a question says of live actors."""
-        found: Sequence[bool] = self.behavior.ask(question, Actors(processes))
-        return found
+    def answers(self, predicate: Question, processes: Sequence[Process]) -> Sequence[bool]:
+        results: Sequence[bool] = self.behavior.ask(predicate, Actors(processes))
+        return results
 
 
 def _folds(size: int, state_bits: int) -> tuple[bool, ...]:
@@ -165,27 +166,27 @@ def _folds(size: int, state_bits: int) -> tuple[bool, ...]:
     return tuple(folds)
 
 
-def question_of(function: Any, owner: type, is_of_party: bool, together: Callable[[list[Any]], bool]) -> Question:
-    """A property, however it is declared. One that takes ``self`` is asked of each running actor of its class."""
+def question_of(function: Any, owner: type, is_of_party: bool, combine: Callable[[list[Any]], bool]) -> Question:
+    """Wrap a property in any of its signatures. One that takes ``self`` applies to each running actor of its class."""
     names = list(inspect.signature(function).parameters)
 
-    def question(actors: Actors) -> list[bool]:
+    def predicate(actors: Actors) -> list[bool]:
         if names[:1] == ["self"]:
-            asked = [one for one in actors.everybody() if type(one) is owner] if is_of_party else actors
-            found = [function(*(one, actors)[: len(names)]) for one in asked]
+            subjects = [actor for actor in actors.everybody() if type(actor) is owner] if is_of_party else actors
+            results = [function(*(actor, actors)[: len(names)]) for actor in subjects]
         else:
-            found = [function(owner, actors) if len(names) == 2 else function(actors)]
-        truths = [truth_of(result, function) for result in found]
-        if any(one is None for one in found):
+            results = [function(owner, actors) if len(names) == 2 else function(actors)]
+        truths = [truth_of(result, function) for result in results]
+        if any(result is None for result in results):
             raise ModelFault(f"{function.__name__} returns None, not a truth value", position_of(function))
-        return [together(truths)]
+        return [combine(truths)]
 
-    return question
+    return predicate
 
 
 def rightful(n: int, actors: Actors) -> list[bool]:
-    """For each node, whether it may lead; only leaders are asked."""
+    """Return for each node whether it may lead. Only leaders are checked."""
     return [
-        (one := actors[i]) is None or one.leader != i or truth_of(one.is_rightful(actors), one.is_rightful)
+        (actor := actors[i]) is None or actor.leader != i or truth_of(actor.is_rightful(actors), actor.is_rightful)
         for i in range(n)
     ]

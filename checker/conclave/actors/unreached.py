@@ -1,4 +1,4 @@
-"""The lines of an actor's class that no reachable step ran, except for those that the configuration excludes."""
+"""Finds the lines of an actor class that no reachable step executed, except those that the configuration disables."""
 
 from __future__ import annotations
 
@@ -17,15 +17,15 @@ from conclave.runs.coverage import UnreachedLines
 Method = ast.FunctionDef | ast.AsyncFunctionDef
 
 _CAUSES = {"on_timeout": "set_timer", "on_message": "send", "on_request": "request"}
-"""For a handler, the call that makes it run."""
+"""For each handler, the call that triggers it."""
 _OBSERVERS = (*PREDICATES, "state")
 
 
 def unreached_lines(behavior: Behavior, has_faults: bool) -> tuple[UnreachedLines, ...]:
-    """Return the blocks that were never entered; it is meaningful only after a complete search."""
+    """Return the blocks that were never entered. This is meaningful only after a complete search."""
     if not behavior.tracer.is_complete:
         return ()
-    classes = [_Class(behavior, kind, has_faults) for kind in dict.fromkeys(behavior.cast.kinds) if own_functions(kind)]
+    classes = [_Class(behavior, cls, has_faults) for cls in dict.fromkeys(behavior.cast.kinds) if own_functions(cls)]
     executed = set[str]().union(*(source.executed for source in classes))
     while True:
         # Excluded code sends no messages and calls no methods, which excludes further code.
@@ -37,18 +37,18 @@ def unreached_lines(behavior: Behavior, has_faults: bool) -> tuple[UnreachedLine
 
 
 class _Class:
-    """Sorts the statements of one class into executed, excluded and unreached ones."""
+    """Classifies the statements of one class as executed, excluded or unreached."""
 
-    def __init__(self, behavior: Behavior, kind: type[Actor], has_faults: bool) -> None:
+    def __init__(self, behavior: Behavior, cls: type[Actor], has_faults: bool) -> None:
         self.executed: set[str] = set()
-        """The simple statements that ran and their words, except for attributes that only get an initial value."""
+        """The executed simple statements and their symbols, except attributes that only get an initial value."""
         self.excluded: list[ast.AST] = []
-        """Code that the configuration switches off."""
+        """Code that the configuration disables."""
         self.outside: list[ast.AST] = []
-        """Code that is no part of a step, such as invariants."""
+        """Code that is not part of any step, such as invariants."""
         self._unreached: list[tuple[Sequence[ast.stmt], set[str], bool]] = []
-        """Each block, the words that it depends on, and whether it is the body of a method."""
-        functions, self._tracer, self._has_faults = own_functions(kind), behavior.tracer, has_faults
+        """Each block, the symbols that it depends on, and whether it is the body of a method."""
+        functions, self._tracer, self._has_faults = own_functions(cls), behavior.tracer, has_faults
         self._file = functions[0].__code__.co_filename
         self._ran = {line for file, line in self._tracer.reached if file == self._file}
         self._has_code = set[int]().union(*(lines_of(function.__code__) for function in functions))
@@ -56,7 +56,7 @@ class _Class:
             module = ast.parse("".join(linecache.getlines(self._file, functions[0].__globals__)))
         except SyntaxError:  # the file has changed
             return
-        self._switches = Switches(behavior.cast, kind, module, self._tracer.has_suspicions)
+        self._switches = Switches(behavior.cast, cls, module, self._tracer.has_suspicions)
         by_line = {function.__code__.co_firstlineno: function for function in functions}
         self.outside += [node for node in module.body if isinstance(node, Method)]
         for method in (node for node in ast.walk(module) if isinstance(node, Method)):
@@ -76,11 +76,11 @@ class _Class:
                 self._unreached.append((method.body, {method.name, _CAUSES.get(method.name, method.name)}, True))
 
     def exclude_dependents(self, effects: set[str], mentioned: set[str]) -> bool:
-        """Exclude the blocks that wait for something that excluded code does; tell whether there are any."""
+        """Exclude one block that depends on an effect of excluded code. Return whether there was one."""
         for entry in self._unreached:
-            block, words, is_method = entry
-            names = words - set(_CAUSES.values()) if is_method else set()
-            if words & effects or names & mentioned:
+            block, symbols, is_method = entry
+            names = symbols - set(_CAUSES.values()) if is_method else set()
+            if symbols & effects or names & mentioned:
                 self._unreached.remove(entry)
                 self.excluded += block
                 return True
@@ -104,31 +104,31 @@ class _Class:
     def _has_run(self, block: Sequence[ast.stmt]) -> bool:
         return any(not self._ran.isdisjoint(_lines(statement)) for statement in block)
 
-    def _visit(self, block: Sequence[ast.stmt], words: set[str], is_excluded: bool = False) -> bool:
-        """Sort the statements of a block, and tell whether the configuration decides if its end is reached.
+    def _visit(self, block: Sequence[ast.stmt], symbols: set[str], is_excluded: bool = False) -> bool:
+        """Classify the statements of a block, and return whether the configuration decides if its end is reached.
 
-        ``words`` and ``is_excluded`` describe the condition for entering it.
+        ``symbols`` and ``is_excluded`` describe the condition for entering the block.
         """
         last = max((k for k, statement in enumerate(block) if self._has_run([statement])), default=-1)
         for statement in block[: last + 1]:
-            words, is_excluded = self._visit_statement(statement)
+            symbols, is_excluded = self._visit_statement(statement)
         if is_excluded:
             self.excluded += block[last + 1 :]
         elif block[last + 1 :]:
-            self._unreached.append((block[last + 1 :], words, False))
+            self._unreached.append((block[last + 1 :], symbols, False))
         return is_excluded
 
     def _visit_statement(self, statement: ast.stmt) -> tuple[set[str], bool]:
-        """Sort the blocks of a statement that ran, and return the condition for getting past it."""
+        """Classify the blocks of an executed statement, and return the condition for getting past it."""
         match statement:
             case ast.If(test, body, orelse) | ast.While(test, body, orelse):
-                words, never_false = _words([test]), self._rules_out(test, False)
+                symbols, never_false = _words([test]), self._rules_out(test, False)
                 never_true = self._rules_out(test, True)
-                is_decided = self._visit(body, words, never_true)
-                self._visit(orelse, words, never_false)
-                return words, (never_true or never_false) if isinstance(statement, ast.If) else is_decided
-            case ast.For(_, over, body, orelse) | ast.AsyncFor(_, over, body, orelse):
-                is_decided = self._visit(body, _words([over]), self._rules_out(over, True))
+                is_decided = self._visit(body, symbols, never_true)
+                self._visit(orelse, symbols, never_false)
+                return symbols, (never_true or never_false) if isinstance(statement, ast.If) else is_decided
+            case ast.For(_, iterable, body, orelse) | ast.AsyncFor(_, iterable, body, orelse):
+                is_decided = self._visit(body, _words([iterable]), self._rules_out(iterable, True))
                 self._visit(orelse, set(), is_decided)
                 return set(), is_decided
             case ast.Match(subject, cases):
@@ -171,26 +171,26 @@ def _stored(root: ast.AST) -> set[str]:
 
 
 def _effects(roots: Sequence[ast.AST]) -> set[str]:
-    """Return the words for what some code may cause: the methods that it calls, what it passes, and what it assigns."""
-    words = set[str]().union(*map(_stored, roots))
+    """Return the symbols that code may trigger: the methods that it calls, what it passes, and what it assigns."""
+    symbols = set[str]().union(*map(_stored, roots))
     for node in (node for root in roots for node in ast.walk(root)):
         if isinstance(node, ast.Call | ast.Return | ast.Assign):
-            words |= {word for word in _words([node]) if word[:1].isupper()}
-            words |= {
+            symbols |= {symbol for symbol in _words([node]) if symbol[:1].isupper()}
+            symbols |= {
                 part.value for part in ast.walk(node) if isinstance(part, ast.Constant) and isinstance(part.value, str)
             }
         if isinstance(node, ast.Call) and isinstance(node.func, ast.Attribute):
-            words.add(node.func.attr)
-    return words
+            symbols.add(node.func.attr)
+    return symbols
 
 
 def _words(roots: Iterable[ast.AST]) -> set[str]:
-    """Return the attributes, capitalized names and strings in some code: what names methods, messages and timers."""
-    words: set[str] = set()
+    """Return the attributes, capitalized names and strings in code, which name methods, messages and timers."""
+    symbols: set[str] = set()
     for node in (node for root in roots for node in ast.walk(root)):
         match node:
-            case ast.Attribute(attr=word) | ast.Constant(str(word)):
-                words.add(word)
-            case ast.Name(word) if word[0].isupper():
-                words.add(word)
-    return words
+            case ast.Attribute(attr=symbol) | ast.Constant(str(symbol)):
+                symbols.add(symbol)
+            case ast.Name(symbol) if symbol[0].isupper():
+                symbols.add(symbol)
+    return symbols

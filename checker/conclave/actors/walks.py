@@ -1,6 +1,6 @@
-"""Random runs of all actors together. They give a first guess of the sizes, and histories to test live actors with.
+"""Random runs of all actors, which give an initial estimate of the sizes and histories for the audit.
 
-They follow the rules of ``model.py`` with the most common faults. No verdict is read from them.
+They follow the rules of ``model.py`` with the most common faults. No verdict depends on them.
 """
 
 from __future__ import annotations
@@ -16,11 +16,11 @@ from conclave.language.network import ANY
 
 STEPS = 60
 _FAULT = 0.04
-"""How likely a fault of each kind is in a step, as long as one is left."""
+"""Per step and kind of fault, while its budget lasts."""
 
 
 class Walk:
-    """One random run. It yields each move with the state that it starts from."""
+    """One random run. Iteration yields each outcome with its source state."""
 
     def __init__(self, behavior: Behavior, initial: Sequence[Local], random: Random) -> None:
         self._behavior, self._random, self._states = behavior, random, list(initial)
@@ -31,14 +31,14 @@ class Walk:
         self._down: set[int] = set()
         self._speeds = [random.choice((1, 1, 6, 40)) for _ in initial]  # messages pile up before a slow actor
         self.longest = 0
-        """The most messages that a link has held."""
+        """The most messages that any link has held."""
 
     def __iter__(self) -> Iterator[tuple[Local, Outcome]]:
         for _ in range(STEPS):
-            found = self._fault() or self._next()
-            if found is None:
+            scheduled = self._fault() or self._next()
+            if scheduled is None:
                 continue
-            me, event = found
+            me, event = scheduled
             local = self._states[me]
             if event.kind is not Kind.CRASH:
                 now = self._values["last_tick"] + 1 - self._ticks[me, Clock.clock] if Clock.clock in local.timers else 0
@@ -51,8 +51,8 @@ class Walk:
             if outcome.after is None or not self._apply(outcome.after, outcome):
                 return
 
-    def _happens(self, fault: str, chance: float = _FAULT) -> bool:
-        if not self._left[fault] or self._random.random() >= chance:
+    def _happens(self, fault: str, probability: float = _FAULT) -> bool:
+        if not self._left[fault] or self._random.random() >= probability:
             return False
         self._left[fault] -= 1
         return True
@@ -72,15 +72,15 @@ class Walk:
         return None
 
     def _next(self) -> tuple[int, Event] | None:
-        """An event that is enabled; None if time passes, or nothing happens."""
+        """Pick an enabled event. Return None if time passes or nothing is enabled."""
         urgent: list[tuple[int, Event]] = []
-        late: list[tuple[int, Event]] = []
+        untimed: list[tuple[int, Event]] = []
         for me, local in enumerate(self._states):
             if not local.is_running and me not in self._down:
                 urgent.append((me, Event(Kind.START)))
             for timer, counts_ticks in local.timers.items():
                 if not self._ticks.get((me, timer)) and not self._is_held(local, timer):
-                    (urgent if counts_ticks else late).append((me, Event(Kind.TIMEOUT, timer)))
+                    (urgent if counts_ticks else untimed).append((me, Event(Kind.TIMEOUT, timer)))
         arrivals = [
             (
                 target,
@@ -90,7 +90,7 @@ class Walk:
             if link and self._states[target].is_running
         ]
         may_tick = not urgent and any(self._ticks.values()) and (not arrivals or self._happens("delays", 0.2))
-        events = urgent + arrivals + late
+        events = urgent + arrivals + untimed
         if may_tick and (not events or self._random.random() < 0.7):
             self._ticks = {timer: max(left - 1, 0) for timer, left in self._ticks.items()}
         elif events:
@@ -101,10 +101,10 @@ class Walk:
         return None
 
     def _is_held(self, local: Local, timer: Hashable) -> bool:
-        behavior, kind = self._behavior, self._behavior.cast.kinds[local.me]
-        if defines(kind, "awaits_actor") and any(behavior.awaits(local, timer, other) for other in self._states):
+        behavior, cls = self._behavior, self._behavior.cast.kinds[local.me]
+        if defines(cls, "awaits_actor") and any(behavior.awaits(local, timer, peer) for peer in self._states):
             return True
-        return defines(kind, "awaits_message") and any(
+        return defines(cls, "awaits_message") and any(
             behavior.awaits(local, timer, (*ends, message))
             for ends, link in self._links.items()
             if local.me in ends
@@ -112,14 +112,14 @@ class Walk:
         )
 
     def _apply(self, after: Local, outcome: Outcome) -> bool:
-        """Whether the run goes on after a move."""
-        me, room = after.me, self._values["room"]
+        """Apply a move, and return whether the run can continue."""
+        me, capacity = after.me, self._values["room"]
         self._states[me] = after
         self._ticks |= {(me, timer): left for timer, left in outcome.ticks}
         for target, message in outcome.sent:
             if target not in self._down:
                 link = self._links[me, target]
-                if len(link) >= room > 0:
+                if len(link) >= capacity > 0:
                     return False
                 link.append(message)
                 self.longest = max(self.longest, len(link))

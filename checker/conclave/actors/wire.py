@@ -1,6 +1,6 @@
-"""Messages and disks as JSON. Decoding makes only plain data and objects of known classes, without running their code.
+"""JSON encoding of messages and disks. Decoding creates only plain data and known classes, and runs no user code.
 
-What JSON lacks is an object with one key that begins with ``$``: ``{"$tuple": [1, 2]}``, ``{"$Vote": {"term": 3}}``.
+Other types are objects with one key that begins with ``$``: ``{"$tuple": [1, 2]}``, ``{"$Vote": {"term": 3}}``.
 """
 
 from __future__ import annotations
@@ -16,74 +16,73 @@ from typing import Any
 
 from conclave.actors.runtime import Reply, Request
 
-_COLLECTIONS: dict[str, Any] = {kind.__name__: kind for kind in (tuple, set, frozenset, deque)}
+_COLLECTIONS: dict[str, Any] = {cls.__name__: cls for cls in (tuple, set, frozenset, deque)}
 _DEEPEST = 50
 
 
 class Malformed(ValueError):
-    """Bytes that are no encoded value."""
+    """The bytes do not encode a value."""
 
 
 class Codec:
-    """Encodes plain data, and the enums, dataclasses and named tuples that the modules of some classes name."""
+    """Encodes plain data, and the enums, dataclasses and named tuples in the modules of the given classes."""
 
-    def __init__(self, kinds: Iterable[type]) -> None:
-        bases = [base for kind in kinds for base in kind.__mro__[:-1]]
-        spaces = [
+    def __init__(self, classes: Iterable[type]) -> None:
+        bases = [base for cls in classes for base in cls.__mro__[:-1]]
+        namespaces = [
             *map(vars, bases),
-            *(vars(sys.modules[one.__module__]) for one in bases if one.__module__ in sys.modules),
+            *(vars(sys.modules[base.__module__]) for base in bases if base.__module__ in sys.modules),
         ]
-        found = [one for space in reversed(spaces) for one in space.values() if isinstance(one, type)]
+        candidates = [item for space in reversed(namespaces) for item in space.values() if isinstance(item, type)]
         self._classes: dict[str, type] = {
-            kind.__qualname__: kind
-            for kind in found
-            if issubclass(kind, Enum) or dataclasses.is_dataclass(kind) or hasattr(kind, "_fields")
+            cls.__qualname__: cls
+            for cls in candidates
+            if issubclass(cls, Enum) or dataclasses.is_dataclass(cls) or hasattr(cls, "_fields")
         } | {"conclave.Request": Request, "conclave.Reply": Reply}
-        self._names = {kind: name for name, kind in self._classes.items()}
+        self._names = {cls: name for name, cls in self._classes.items()}
 
     def encode(self, value: Any) -> bytes:
-        """One line of JSON; raises ``TypeError`` for a value that cannot be encoded."""
+        """Return one line of JSON. Raise ``TypeError`` for an unsupported value."""
         return json.dumps(self._plain(value), separators=(",", ":")).encode() + b"\n"
 
     def decode(self, line: bytes) -> Any:
-        """The value of a line; raises ``Malformed``."""
         try:
             return self._value(json.loads(line), _DEEPEST)
-        except (ValueError, TypeError, KeyError, AttributeError, RecursionError) as problem:
-            raise Malformed(f"{type(problem).__name__}: {str(problem)[:100]!r}") from None
+        except (ValueError, TypeError, KeyError, AttributeError, RecursionError) as error:
+            raise Malformed(f"{type(error).__name__}: {str(error)[:100]!r}") from None
 
     def _plain(self, value: Any) -> Any:
-        kind = type(value)
-        if value is None or kind in (bool, int, float, str):
+        cls = type(value)
+        if value is None or cls in (bool, int, float, str):
             return value
-        if kind is list:
+        if cls is list:
             return list(map(self._plain, value))
-        if kind is dict and all(type(key) is str and not key.startswith("$") for key in value):
-            return {key: self._plain(one) for key, one in value.items()}
-        if kind is dict:
-            return {"$dict": [[self._plain(key), self._plain(one)] for key, one in value.items()]}
-        if kind is bytes:
+        if cls is dict and all(type(key) is str and not key.startswith("$") for key in value):
+            return {key: self._plain(item) for key, item in value.items()}
+        if cls is dict:
+            return {"$dict": [[self._plain(key), self._plain(item)] for key, item in value.items()]}
+        if cls is bytes:
             return {"$bytes": base64.b64encode(value).decode()}
-        if kind in _COLLECTIONS.values():
-            return {f"${kind.__name__}": list(map(self._plain, value))}
-        if kind not in self._names:
+        if cls in _COLLECTIONS.values():
+            return {f"${cls.__name__}": list(map(self._plain, value))}
+        if cls not in self._names:
             raise TypeError(
-                f"a {kind.__name__} cannot be written as JSON: use plain data, or an enum, a dataclass or a named "
+                f"a {cls.__name__} cannot be written as JSON: use plain data, or an enum, a dataclass or a named "
                 "tuple that the actor's module defines or imports"
             )
         if isinstance(value, Enum):
-            return {f"${self._names[kind]}": value.name}
-        return {f"${self._names[kind]}": {name: self._plain(getattr(value, name)) for name in _fields(kind)}}
+            return {f"${self._names[cls]}": value.name}
+        return {f"${self._names[cls]}": {name: self._plain(getattr(value, name)) for name in _fields(cls)}}
 
     def _value(self, plain: Any, depth: int) -> Any:
         if depth == 0:
             raise ValueError("it is nested too deeply")
         if isinstance(plain, list):
-            return [self._value(one, depth - 1) for one in plain]
+            return [self._value(item, depth - 1) for item in plain]
         if not isinstance(plain, dict):
             return plain
         if not any(key.startswith("$") for key in plain):
-            return {key: self._value(one, depth - 1) for key, one in plain.items()}
+            return {key: self._value(item, depth - 1) for key, item in plain.items()}
         [(tag, inner)] = plain.items()
         name, content = tag[1:], self._value(inner, depth - 1)
         if name == "bytes":
@@ -92,18 +91,18 @@ class Codec:
             if not isinstance(content, list):
                 raise ValueError(f"{tag} takes a list")
             return _COLLECTIONS.get(name, dict)(content)
-        kind: Any = self._classes[name]
-        if issubclass(kind, Enum):
-            return kind[content]
-        if content.keys() != set(_fields(kind)):
+        cls: Any = self._classes[name]
+        if issubclass(cls, Enum):
+            return cls[content]
+        if content.keys() != set(_fields(cls)):
             raise ValueError(f"{name} has other fields")
-        if issubclass(kind, tuple):
-            return tuple.__new__(kind, [content[field] for field in _fields(kind)])
-        made = object.__new__(kind)
-        for field, one in content.items():
-            object.__setattr__(made, field, one)
-        return made
+        if issubclass(cls, tuple):
+            return tuple.__new__(cls, [content[field] for field in _fields(cls)])
+        instance = object.__new__(cls)
+        for field, item in content.items():
+            object.__setattr__(instance, field, item)
+        return instance
 
 
-def _fields(kind: Any) -> list[str]:
-    return [one.name for one in dataclasses.fields(kind)] if dataclasses.is_dataclass(kind) else list(kind._fields)
+def _fields(cls: Any) -> list[str]:
+    return [field.name for field in dataclasses.fields(cls)] if dataclasses.is_dataclass(cls) else list(cls._fields)

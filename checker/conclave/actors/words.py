@@ -1,4 +1,4 @@
-"""Messages and attributes in words, the same in every process: without addresses, and with sets in order."""
+"""Formats messages and attributes identically in every process: without addresses, and with sorted sets."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ _DEEPEST = 6
 
 
 def message_words(message: Any) -> str:
-    """A message, or the name of a timer. A string stands for itself."""
+    """Format a message or a timer name. Strings are not quoted."""
     if isinstance(message, Request | Reply):
         number = f" #{message.number}" if message.number else ""
         return f"{type(message).__name__.lower()}{number} {message_words(message.body)}"
@@ -26,49 +26,48 @@ def message_words(message: Any) -> str:
 
 
 def words(value: Any, depth: int = _DEEPEST) -> str:
-    """A value, much as ``repr`` shows it."""
-    kind = type(value)
+    cls = type(value)
     if isinstance(value, Enum):
         return str(value.name)
     if callable(value) and hasattr(value, "__qualname__"):
         return str(value.__qualname__)
-    is_record = _is_plain_object(value) or dataclasses.is_dataclass(kind)
+    is_record = _is_plain_object(value) or dataclasses.is_dataclass(cls)
     if not is_record and (
-        hasattr(kind, "_fields") or not isinstance(value, tuple | list | deque | set | frozenset | dict)
+        hasattr(cls, "_fields") or not isinstance(value, tuple | list | deque | set | frozenset | dict)
     ):
         try:
             return re.sub(r" at 0x[0-9a-f]+", "", repr(value))
         except Exception:
-            return f"<{kind.__name__}>"
+            return f"<{cls.__name__}>"
     if depth == 0:
         return "..."
     if is_record:
-        fields = (f"{_short(name)}={words(one, depth - 1)}" for name, one in _own(value).items())
-        return f"{kind.__name__}({', '.join(fields)})"
+        fields = (f"{_short(name)}={words(item, depth - 1)}" for name, item in _own(value).items())
+        return f"{cls.__name__}({', '.join(fields)})"
     if isinstance(value, dict):
-        return "{" + ", ".join(f"{words(key, depth - 1)}: {words(one, depth - 1)}" for key, one in value.items()) + "}"
-    parts = [words(one, depth - 1) for one in value]
+        return "{" + ", ".join(f"{words(key, depth - 1)}: {words(v, depth - 1)}" for key, v in value.items()) + "}"
+    parts = [words(item, depth - 1) for item in value]
     if isinstance(value, set | frozenset):
         return "{" + ", ".join(sorted(parts, key=lambda text: (len(text), text))) + "}"
     return f"({', '.join(parts)}{',' * (len(parts) == 1)})" if isinstance(value, tuple) else f"[{', '.join(parts)}]"
 
 
 def parts_of(runtime: Runtime) -> dict[str, str]:
-    """The attributes of an actor, what is on its disk, and where its ``run`` waits, each by its name."""
-    found: dict[str, str] = {}
+    """Return by name an actor's attributes, the contents of its disk, and where its ``run`` is suspended."""
+    parts: dict[str, str] = {}
     actor = runtime.actor
     if actor is not None:
         state = state_of(actor)
         is_named = isinstance(state, dict) and all(isinstance(name, str) for name in state)
-        found |= _flat("", state if is_named else _own(actor), 2, {id(actor)})
-        found |= {"leader": words(actor.leader)} if actor.leader is not None else {}
-        found |= {"term": words(actor.term)} if actor.term else {}
-        found |= _waiting(runtime)
-    return found | {f"disk[{words(key)}]": words(value) for key, value in runtime.disk.items()}
+        parts |= _flat("", state if is_named else _own(actor), 2, {id(actor)})
+        parts |= {"leader": words(actor.leader)} if actor.leader is not None else {}
+        parts |= {"term": words(actor.term)} if actor.term else {}
+        parts |= _waiting(runtime)
+    return parts | {f"disk[{words(key)}]": words(value) for key, value in runtime.disk.items()}
 
 
 def whole_parts(runtime: Runtime) -> dict[str, str]:
-    """The attributes of an actor, whatever its ``state`` says."""
+    """Return an actor's attributes, ignoring ``state()``."""
     return dict(_flat("", _own(runtime.actor), 2, {id(runtime.actor)}))
 
 
@@ -94,14 +93,13 @@ def _waiting(runtime: Runtime) -> Iterator[tuple[str, str]]:
 
 
 def _is_plain_object(value: Any) -> bool:
-    kind: Any = type(value)
-    return kind.__repr__ is object.__repr__
+    cls: Any = type(value)
+    return cls.__repr__ is object.__repr__
 
 
 def _own(value: Any) -> dict[str, Any]:
-    return {name: one for name, one in attributes_of(value).items() if not isinstance(one, Runtime)}
+    return {name: item for name, item in attributes_of(value).items() if not isinstance(item, Runtime)}
 
 
 def _short(name: str) -> str:
-    """A private name without its class."""
     return re.sub(r"^_[A-Z]\w*?__", "", name)

@@ -18,7 +18,7 @@ def test_a_run_ends_at_the_message_that_a_node_ignores() -> None:
     assert (last.rule, heard) == ("on_message", 3)
 
 
-def test_a_mistake_that_does_not_recur_is_reported_at_its_step() -> None:
+def test_a_flaky_difference_is_reported_at_its_step() -> None:
     skipped = []
 
     class Moody(System):
@@ -35,7 +35,7 @@ def test_a_mistake_that_does_not_recur_is_reported_at_its_step() -> None:
     assert [(last.rule, last.arguments[0].value)] == skipped
 
 
-def test_nothing_is_found_where_nothing_is_wrong() -> None:
+def test_a_conforming_system_passes() -> None:
     pair = Pair(Bully(n=3, crashes=1), System)
     assert at_random(pair, 20, "bully") is None
     assert pair.steps > 100

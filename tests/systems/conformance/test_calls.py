@@ -71,7 +71,7 @@ class Misspelled(System):
         (object(), "give what starts one, such as its class"),
     ],
 )
-def test_a_system_that_cannot_be_asked(system: Any, problem: str) -> None:
+def test_a_system_with_a_wrong_interface(system: Any, problem: str) -> None:
     with pytest.raises(UsageError, match=problem):
         conformance("bully", system, n=2, runs=0)
 
@@ -99,7 +99,7 @@ class Async(System):
     step, deliver, view = as_coroutine(System.step), as_coroutine(System.deliver), as_coroutine(System.view)
 
 
-def test_what_is_to_be_awaited_is_awaited() -> None:
+def test_coroutines_are_awaited() -> None:
     assert conformance("bully", Async, n=2, runs=5)
     assert Async.up == 0
 
@@ -111,7 +111,7 @@ class Endless(Async):
         await asyncio.Event().wait()
 
 
-def test_nobody_waits_for_ever(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_an_awaited_call_times_out(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(calls, "SECONDS", 0.5)
     with pytest.raises(AssertionError, match="does not come to an end"):
         conformance("bully", Endless, n=2)

@@ -41,14 +41,14 @@ def shortest(system: type[System], faults: dict[str, Any], most: int) -> int | N
     return None
 
 
-def test_a_system_that_does_the_same() -> None:
+def test_a_conforming_system() -> None:
     found = conformance("bully", System, n=2, **FAULTS)
     figures = check("bully", n=2, **FAULTS, options={"exhaustive": True}).figures
     assert found is not None and figures is not None
     assert (found.states, found.steps, found.is_complete) == (figures.states, figures.transitions, True)
 
 
-def test_what_was_not_covered_is_told() -> None:
+def test_incomplete_coverage_is_reported() -> None:
     found = conformance("bully", System, n=3, **FAULTS, steps=500, runs=0)
     assert found is not None
     assert not found.is_complete
@@ -58,7 +58,7 @@ def test_what_was_not_covered_is_told() -> None:
 @pytest.mark.parametrize(
     ("system", "faults"), [*((one, {}) for one in MISTAKES), *((one, FAULTS) for one in MISTAKES_AFTER_CRASHES)]
 )
-def test_a_mistake_is_found_by_a_shortest_run(system: type[System], faults: dict[str, Any]) -> None:
+def test_a_bug_is_found_by_a_shortest_run(system: type[System], faults: dict[str, Any]) -> None:
     with pytest.raises(AssertionError, match=r"after \d steps?:") as failure:
         conformance("bully", system, n=3, **faults)
     length = int(str(failure.value).partition("after ")[2][0])
@@ -75,19 +75,19 @@ def fails_again(failure: AssertionError, system: type) -> bool:
     return str(again.value) == str(failure)
 
 
-def test_a_system_that_does_not_always_do_the_same() -> None:
+def test_a_nondeterministic_system() -> None:
     with pytest.raises(AssertionError, match="the system does not always do the same"):
         conformance("bully", moody(30), n=2, **FAULTS)
 
 
-def test_random_runs_take_hypothesis(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_random_runs_require_hypothesis(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setitem(sys.modules, "hypothesis", None)
     with pytest.raises(UsageError, match="pip install hypothesis"):
         conformance("bully", System, n=2)
     assert conformance("bully", System, n=2, runs=0)
 
 
-def test_numbers_that_grow_without_end() -> None:
+def test_unbounded_counters() -> None:
     assert conformance("raft", RaftSystem, n=2, **FAULTS, runs=10)
     with pytest.raises(AssertionError, match=r"term\[\d\] is 1 in the model, and 0 in the system") as failure:
         conformance("raft", NoDisk, n=2, **FAULTS)
@@ -103,7 +103,7 @@ def test_numbers_that_grow_without_end() -> None:
         ("chang-roberts", {"n": 2, "losses": "unlimited", "duplicates": "unlimited", "order": "any"}),
     ],
 )
-def test_whatever_a_model_may_say_is_understood(model: str, parameters: dict[str, Any]) -> None:
+def test_all_model_constructs_are_supported(model: str, parameters: dict[str, Any]) -> None:
     assert conformance(model, Mirror, **parameters, steps=200, runs=3)
 
 

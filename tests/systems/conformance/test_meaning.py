@@ -77,7 +77,7 @@ NODE = IntType(0, 2)
         (BagType(NODE, 3), [0, 2, 0], (), (2, 0, 0)),
     ],
 )
-def test_what_is_meant(of: Type, value: Any, held: Any, plain: Any) -> None:
+def test_values_are_converted(of: Type, value: Any, held: Any, plain: Any) -> None:
     assert meaning(of, value, held) == plain
 
 
@@ -95,7 +95,7 @@ def test_what_is_meant(of: Type, value: Any, held: Any, plain: Any) -> None:
         (SetType(NODE), "012", "is no value"),
     ],
 )
-def test_what_nobody_can_mean(of: Type, value: Any, problem: str) -> None:
+def test_values_outside_the_type_are_rejected(of: Type, value: Any, problem: str) -> None:
     with pytest.raises(Misfit, match=problem):
         meaning(of, value, of.first)
 
@@ -110,6 +110,6 @@ PLAYERS = st.tuples(
 
 @settings(max_examples=cases(100), suppress_health_check=[HealthCheck.too_slow])
 @given(st.tuples(*[st.none() | PLAYERS] * 3))
-def test_plain_python_means_the_same(value: Any) -> None:
+def test_plain_python_round_trips(value: Any) -> None:
     of = MapType(NODE, OptionalType(PLAYER))
     assert meaning(of, plain_python(of, value)) == value

@@ -46,7 +46,7 @@ def test_messages_that_the_model_could_not_read(faults: dict[str, Any]) -> None:
     conformance("bully", Wire, n=2, runs=10, **faults)
 
 
-def test_a_link_doubles_the_message_that_is_next() -> None:
+def test_a_link_duplicates_the_next_message() -> None:
     run = [
         "notice(i=1)",
         "notice(i=0)",
@@ -70,7 +70,7 @@ class AnswersLast(Node):
             super().on_message(sender, kind)
 
 
-def test_the_order_of_messages_counts_where_they_do_not_overtake_each_other() -> None:
+def test_message_order_matters_on_fifo_links() -> None:
     conformance("bully", with_nodes(AnswersLast), n=2, order="any")
     with pytest.raises(AssertionError, match="sends 'COORDINATOR' from 1 to 0; the model sends ANSWER and COORDINATOR"):
         conformance("bully", with_nodes(AnswersLast), n=2)
@@ -85,7 +85,7 @@ class Late(System):
         return super().view(i)
 
 
-def test_what_is_sent_without_a_step() -> None:
+def test_messages_sent_outside_of_a_step() -> None:
     with pytest.raises(AssertionError, match="the system sends 'ELECTION' from 0 to 1; the model sends nothing"):
         conformance("bully", Late, n=2)
 
@@ -105,7 +105,7 @@ class Belated(System):
         return super().view(i)
 
 
-def test_a_message_that_comes_late_is_told_once() -> None:
+def test_a_late_message_is_reported_once() -> None:
     with pytest.raises(AssertionError, match="too late, after the call had returned") as failure:
         conformance("bully", Belated, n=2, runs=10)
     assert "the system does not" not in str(failure.value)

@@ -94,7 +94,7 @@ def test_a_large_number_is_an_int_too():
         conformance(beats(Ping, lambda k: Ping(k)), sender(lambda k: Ping(1), step=1000), runs=0)
 
 
-def test_what_grows_is_named_and_is_no_model_error():
+def test_unbounded_growth_is_named_and_is_no_model_error():
     with pytest.raises(UsageError, match=r"grows without bound.*within\("):
         conformance(beats(Ping, lambda k: Ping(k)), sender(Ping), most=-1, run=["beat(i=0)"] * 300)
 

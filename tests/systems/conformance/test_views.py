@@ -76,11 +76,11 @@ class Asking(Ring):
         return {"status": self.model.status[i]}
 
 
-def test_the_model_can_be_asked_as_it_stands() -> None:
+def test_the_system_can_query_the_current_model() -> None:
     assert conformance("chang-roberts", Asking, n=2)
 
 
-def test_a_system_that_wants_what_it_may() -> None:
+def test_a_system_that_wants_only_enabled_steps() -> None:
     found = conformance("chang-roberts", Ring, n=3, runs=10)
     assert found is not None and found.is_complete and not found.never
 
@@ -92,11 +92,11 @@ def test_a_system_that_wants_what_it_may() -> None:
         (Lazy, r"before any step:\n  nobody in the system would do anything now; the model goes on with stand\(i=0\)"),
     ],
 )
-def test_what_a_system_does_by_itself_has_to_be_a_run_of_the_model(system: type[Ring], problem: str) -> None:
+def test_wanted_steps_must_be_enabled_in_the_model(system: type[Ring], problem: str) -> None:
     with pytest.raises(AssertionError, match=problem):
         conformance("chang-roberts", system, n=3)
 
 
-def test_a_wish_that_the_model_does_not_know() -> None:
+def test_a_wanted_rule_that_the_model_lacks() -> None:
     with pytest.raises(UsageError, match=r"stand_up, which is no rule of the model; did you mean stand\?"):
         conformance("chang-roberts", Unclear, n=2)

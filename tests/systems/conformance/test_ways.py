@@ -31,6 +31,6 @@ class Up:
         return {}
 
 
-def test_the_model_has_to_be_mended_first() -> None:
+def test_a_model_error_must_be_fixed_first() -> None:
     with pytest.raises(UsageError, match="the model has a model error: conclave run shows where"):
         conformance(Overflow, Up)

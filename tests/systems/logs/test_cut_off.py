@@ -45,7 +45,7 @@ def _one_second_later(clock: re.Match[str]) -> str:
     return f"{time // 3600:02}:{time // 60 % 60:02}:{time % 60:02}"
 
 
-def test_who_led_before_the_logs_begin(tmp_path: Path) -> None:
+def test_the_leader_from_before_the_logs(tmp_path: Path) -> None:
     """The primary says nothing any more, and the others only that they follow it."""
     lines = {name: [line for line in log if line[11:19] > "15:53:33"] for name, log in lines_of("patroni").items()}
     lines["pg2"] = []

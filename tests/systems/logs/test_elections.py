@@ -83,7 +83,7 @@ def patroni(term: int) -> list[str]:
         ("patroni", patroni, "a never 10:00:05 10:00:07 is not the healthiest member"),
     ],
 )
-def test_failed_elections_are_told(tmp_path: Path, capsys, model: str, attempt, row: str) -> None:
+def test_failed_elections_are_reported(tmp_path: Path, capsys, model: str, attempt, row: str) -> None:
     lines = [f"2026-01-01 10:00:0{term} {line}" for term in (5, 6, 7) for line in attempt(term)]
     assert main(["explain", model, *saved({"a": lines}, tmp_path)]) != 1
     out = " ".join(capsys.readouterr().out.split())
@@ -106,7 +106,7 @@ def test_a_folder_with_the_logs_of_other_programs(tmp_path: Path, capsys, sample
     assert "skipped" in out and all(f"{name}.log" in out for name in (*others, "a-web"))
 
 
-def test_an_unexplained_line_is_no_accusation_unless_the_model_is_ones_own(tmp_path: Path, capsys) -> None:
+def test_an_unexplained_line_is_a_violation_only_of_a_user_model(tmp_path: Path, capsys) -> None:
     logs = {name: list(log) for name, log in samples("healthy")["etcd-3-kill"].items()}
     del logs["b"][6]
     files = saved(logs, tmp_path)
@@ -116,7 +116,7 @@ def test_an_unexplained_line_is_no_accusation_unless_the_model_is_ones_own(tmp_p
     assert main(["explain", str(tmp_path / "own.py"), *files]) == 1
 
 
-def test_a_cluster_that_is_created_again_is_not_accused(tmp_path: Path, capsys) -> None:
+def test_a_recreated_cluster_is_not_a_violation(tmp_path: Path, capsys) -> None:
     logs = samples("healthy")["etcd-3-kill"]
     twice = {name: [*log, *(line.replace("T07:", "T08:") for line in log)] for name, log in logs.items()}
     assert main(["explain", "raft", *saved(twice, tmp_path)]) == 2

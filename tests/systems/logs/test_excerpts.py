@@ -43,7 +43,7 @@ def explained(folder: Path, capsys, system: str, lines: list[str], *more: str) -
 
 
 @pytest.mark.parametrize("system", SYSTEMS)
-def test_a_few_lines_of_one_member_are_neither_confirmed_nor_accused(tmp_path: Path, system: str) -> None:
+def test_a_few_lines_of_one_member_are_inconclusive(tmp_path: Path, system: str) -> None:
     """All samples have several members. Only a holder of Patroni's lock needs no other member."""
     places = matches(system, r"(?i)elect|vote|leader|term|lock")
     for seed in range(cases(60)):

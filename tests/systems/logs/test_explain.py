@@ -56,7 +56,7 @@ def test_a_wrong_value_is_refused_at_its_line(seed: int) -> None:
     assert event in [stuck.event for stuck in found.stuck if not stuck.obstacle.waits]
 
 
-def test_who_waits_is_told_from_who_contradicts() -> None:
+def test_awaiting_a_message_is_distinguished_from_a_contradiction() -> None:
     vote = {"kind": "VOTE", "term": 1}
     a = [Event("a", "timeout", has={"term": 1})]
     b = [Event("b", sender="a", message=vote, has={"voted_for": "c"})]
@@ -91,6 +91,6 @@ def test_a_log_without_times_is_put_in_order() -> None:
         (Event("a", has={"tell_all": 1}), "no variable tell_all"),
     ],
 )
-def test_what_the_model_does_not_have(event: Event, words: str) -> None:
+def test_names_that_the_model_lacks_are_usage_errors(event: Event, words: str) -> None:
     with pytest.raises(UsageError, match=words):
         explained("raft", Logs({"a": [event], "b": [], "c": []}))

@@ -7,7 +7,7 @@ from pathlib import Path
 from tests.systems.logs.explained_files import explained_files, explained_lines, lines_of
 
 
-def test_leaders_who_hand_over(tmp_path: Path) -> None:
+def test_leadership_transfers(tmp_path: Path) -> None:
     found = explained_lines("hand_over", lines_of("hand_over"), tmp_path)
     assert [(one.leader, one.term, one.why) for one in found.leads] == [
         ("a", 2, "start"),

@@ -51,7 +51,7 @@ def test_lines_of_any_file(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, save
     assert reader.total == 4
 
 
-def test_a_file_that_grows_is_read_on(tmp_path: Path) -> None:
+def test_a_growing_file_is_read_incrementally(tmp_path: Path) -> None:
     file = tmp_path / "a.log"
     file.write_text("a word\nhalf a wo")
     reader = Reader(str(file))

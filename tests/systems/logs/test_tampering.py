@@ -122,7 +122,7 @@ KINDS: list[tuple[Callable[[Lines, str, Random], None], str]] = [
 
 
 @pytest.mark.parametrize(("kind", "system"), KINDS)
-def test_tampering_is_never_called_right(tmp_path: Path, kind: Callable[..., None], system: str) -> None:
+def test_tampered_logs_are_never_accepted(tmp_path: Path, kind: Callable[..., None], system: str) -> None:
     longest = 10_000 if cases(4) > 1 else 400
     names = [
         name for name, logs in HEALTHY.items() if system_of(name) == system and sum(map(len, logs.values())) < longest

@@ -27,7 +27,7 @@ TIME = datetime(2026, 12, 24, 11, 28, 8, 340_000, UTC).timestamp()
     ],
 )
 @pytest.mark.parametrize("line", [ZAP, PLAIN])
-def test_what_stands_before_a_line(before: str, origin: str, line: str) -> None:
+def test_line_prefixes(before: str, origin: str, line: str) -> None:
     found = unwrap("a.log", 1, before + line)
     assert found.message.endswith("a became leader")
     assert (found.time, found.clock[:12], found.origin) == (TIME, "11:28:08.340", origin)
@@ -43,7 +43,7 @@ def test_what_stands_before_a_line(before: str, origin: str, line: str) -> None:
     ],
 )
 @pytest.mark.parametrize("line", [ZAP, PLAIN])
-def test_what_stands_around_a_line(around: object, line: str) -> None:
+def test_json_wrappers(around: object, line: str) -> None:
     found = unwrap("a.log", 1, around(line))
     assert "a became leader" in found.message
     assert found.time == TIME

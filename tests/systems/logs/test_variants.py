@@ -38,7 +38,7 @@ def test_a_healthy_cluster_is_explained(tmp_path: Path, sample: str) -> None:
 
 @pytest.mark.parametrize("system", SYSTEMS)
 @pytest.mark.parametrize("variant", VARIANTS)
-def test_no_variant_is_accused(tmp_path: Path, system: str, variant: str) -> None:
+def test_no_variant_is_reported_as_a_violation(tmp_path: Path, system: str, variant: str) -> None:
     names = [name for name in (HEALTHY if cases(4) > 1 else SHORT) if system_of(name) == system]
     for seed in range(cases(4) ** 2):
         random = Random(f"{system} {variant} {seed}")

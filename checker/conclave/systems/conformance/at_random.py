@@ -1,4 +1,4 @@
-"""Random runs, longer than it takes to see every state: what a system does may depend on more than the model knows."""
+"""Long random runs, which find behavior that depends on state that the model does not have."""
 
 from __future__ import annotations
 
@@ -10,43 +10,41 @@ from conclave.systems.conformance.pair import Pair
 from conclave.systems.conformance.side_by_side import Difference, side_by_side
 
 STEPS = 50
-"""The most steps of a random run."""
 
 
 def demand_hypothesis() -> None:
-    """Raise ``UsageError`` where it is not installed."""
     if find_spec("hypothesis") is None:
         raise UsageError("random runs take Hypothesis: pip install hypothesis. Or have none: runs=0")
 
 
 def at_random(pair: Pair, runs: int, title: str) -> Difference | None:
-    """Let Hypothesis choose so many runs. It remembers by the model's title which one failed, and tries that first.
+    """Test ``runs`` runs chosen by Hypothesis, which stores a failing run under ``title`` and retries it first.
 
-    It is not asked to make that run shorter: who knows which steps are possible is much faster at that.
+    Its shrinking is turned off: ``conform.shrink`` knows which steps are enabled, and is much faster.
     """
     from hypothesis import HealthCheck, Phase, given, settings
     from hypothesis import strategies as st
     from hypothesis.errors import Flaky
 
-    last: list[Difference] = []
+    differences: list[Difference] = []
 
     def follow(data: Any) -> None:
-        places = pair.ways.initial
-        start = places[data.draw(st.integers(0, len(places) - 1))]
+        initial_states = pair.ways.initial
+        start = initial_states[data.draw(st.integers(0, len(initial_states) - 1))]
         try:
             with side_by_side(pair, start) as run:
                 for _ in range(STEPS):
-                    ways = pair.ways.out_of(run.place)
-                    if not ways:
+                    edges = pair.ways.out_of(run.place)
+                    if not edges:
                         break
-                    run.take(ways[data.draw(st.integers(0, len(ways) - 1))])
+                    run.take(edges[data.draw(st.integers(0, len(edges) - 1))])
         except Difference as difference:
-            last.append(difference)
+            differences.append(difference)
             raise
 
-    tested = f"{title} {getattr(pair.start, '__qualname__', '')}"
-    follow._hypothesis_internal_add_digest = tested.encode()  # type: ignore[attr-defined]  # as pytest tells cases apart
-    chosen = settings(
+    test_key = f"{title} {getattr(pair.start, '__qualname__', '')}"
+    follow._hypothesis_internal_add_digest = test_key.encode()  # type: ignore[attr-defined]  # as pytest tells cases apart
+    configure = settings(
         max_examples=runs,
         phases=[Phase.reuse, Phase.generate],
         deadline=None,
@@ -54,9 +52,9 @@ def at_random(pair: Pair, runs: int, title: str) -> Difference | None:
         print_blob=False,
     )
     try:
-        chosen(given(st.data())(follow))()
+        configure(given(st.data())(follow))()
     except Difference as difference:
         return difference
     except Flaky:
-        return last[0]
+        return differences[0]
     return None

@@ -1,4 +1,4 @@
-"""Calls of what a system offers; what is to be awaited is awaited, for a bounded time."""
+"""Calls the methods of the system under test, and awaits coroutines under a time limit."""
 
 from __future__ import annotations
 
@@ -10,7 +10,6 @@ from typing import Any
 from conclave.base.errors import UsageError
 
 SECONDS = 10.0
-"""So long a call may take that is awaited."""
 
 _FORMS = {
     "step": "step(self, rule, i): node i does by itself what the rule says",
@@ -23,11 +22,11 @@ _FORMS = {
 
 
 class Endless(Exception):
-    """What was awaited does not happen."""
+    """An awaited call did not finish within the time limit."""
 
 
 class Calls:
-    """One system, from its start to its end."""
+    """One instance of the system under test, from creation to ``close``."""
 
     def __init__(self, start: Callable[..., Any], *arguments: Any) -> None:
         self._runner: asyncio.Runner | None = None
@@ -39,18 +38,16 @@ class Calls:
         self._system = self._do(start, f"{self.name}(model, send)", arguments)
 
     def offers(self, name: str) -> bool:
-        """Whether the system has a method."""
         return callable(getattr(self._system, name, None))
 
     def call(self, name: str, *arguments: Any) -> Any:
-        """What a method returns. Raises ``UsageError`` where there is none, or it does not take these arguments."""
+        """Call a method of the system. Raise ``UsageError`` if it is missing or has the wrong signature."""
         method = getattr(self._system, name, None)
         if not callable(method):
             raise UsageError(f"{self.name} has no method {_FORMS.get(name, name)}")
         return self._do(method, _FORMS.get(name, name), arguments)
 
     def end(self) -> None:
-        """The system may put away what it holds."""
         try:
             if self.offers("close"):
                 self.call("close")
@@ -58,11 +55,11 @@ class Calls:
             if self._runner is not None:
                 self._runner.close()
 
-    def _do(self, function: Callable[..., Any], form: str, arguments: tuple[Any, ...]) -> Any:
+    def _do(self, function: Callable[..., Any], usage: str, arguments: tuple[Any, ...]) -> Any:
         try:
             result = function(*arguments)
         except TypeError:
-            _demand(function, form, arguments)
+            _demand(function, usage, arguments)
             raise
         if not inspect.isawaitable(result):
             return result
@@ -84,16 +81,15 @@ async def _within_time(result: Awaitable[Any]) -> Any:
         raise
 
 
-def _demand(function: Callable[..., Any], form: str, arguments: tuple[Any, ...]) -> None:
-    """Raise ``UsageError`` for a function that does not take these arguments."""
+def _demand(function: Callable[..., Any], usage: str, arguments: tuple[Any, ...]) -> None:
     try:
         signature = inspect.signature(function)
-    except (TypeError, ValueError):  # Python cannot tell
+    except (TypeError, ValueError):  # no signature is available
         return
     try:
         signature.bind(*arguments)
-    except TypeError as problem:
-        given = ", ".join(repr(one) for one in arguments if isinstance(one, str | int))
+    except TypeError as error:
+        shown = ", ".join(repr(argument) for argument in arguments if isinstance(argument, str | int))
         raise UsageError(
-            f"{function.__qualname__}{signature} cannot be called with ({given}): {problem}. Write {form}"
+            f"{function.__qualname__}{signature} cannot be called with ({shown}): {error}. Write {usage}"
         ) from None

@@ -1,4 +1,4 @@
-"""Does a system do what a model does? Covering runs first, then random ones."""
+"""Conformance testing: runs that cover every transition of the model, then random runs."""
 
 from __future__ import annotations
 
@@ -18,10 +18,10 @@ from conclave.systems.conformance.ways import Place
 
 @dataclass(frozen=True)
 class Conformance:
-    """How far a system was compared with a model, and found to be the same.
+    """Coverage of a conformance test that found no difference.
 
-    states, steps: through how many the runs have come that cover the model. is_complete: whether there are no more.
-    runs: how many random ones followed. never: rules of the algorithm by which no step was taken.
+    The covering runs reached ``states`` states and ``steps`` transitions, which are all if ``is_complete``. ``runs``
+    random runs followed. ``never`` lists the rules of the algorithm that no step used.
     """
 
     title: str
@@ -38,45 +38,45 @@ class Conformance:
         return f"<{self.title}: {extent}, {self.runs} random runs{never}>"
 
 
-def conform(pair: Pair, name: str, steps: int, runs: int) -> Conformance | Difference:
-    """Compare a system with a model that is called so; a shortest run in which they differ, if there is one."""
+def conform(setup: Pair, name: str, steps: int, runs: int) -> Conformance | Difference:
+    """Test a system against the model called ``name``. Return the coverage, or a shrunk failing run."""
     if runs:
         demand_hypothesis()
-    model, title = pair.model, title_of(name, pair.model)
-    cover = Cover(pair, steps)
+    model, title = setup.model, title_of(name, setup.model)
+    cover = Cover(setup, steps)
     cover.go()
-    difference = cover.found or (at_random(pair, runs, title) if runs else None)
+    difference = cover.found or (at_random(setup, runs, title) if runs else None)
     if difference is not None:
-        return shortened(pair, difference)
-    if not pair.compared:
+        return shortened(setup, difference)
+    if not setup.compared:
         raise UsageError("view returns nothing about any node: return variables of the model by name")
     never = tuple(rule.name for rule in model.rules if not (cover.taken[rule.name] or belongs_to_environment(rule)))
     return Conformance(title, cover.states, sum(cover.taken.values()), cover.is_complete, runs, never)
 
 
-def shortened(pair: Pair, difference: Difference) -> Difference:
-    """The same or another difference, without steps that it does not take: large parts are left out first."""
+def shortened(setup: Pair, difference: Difference) -> Difference:
+    """Shrink a failing run by deleting ever smaller chunks of steps. The difference found may change."""
     size = 0 if difference.is_endless else len(difference.path) // 2
     while size:
-        before, first = len(difference.path), 0
+        old_length, first = len(difference.path), 0
         while first < len(difference.path):
-            found = along(pair, difference.start, [*difference.path[:first], *difference.path[first + size :]])
-            if found is None:
+            shorter = along(setup, difference.start, [*difference.path[:first], *difference.path[first + size :]])
+            if shorter is None:
                 first += size
             else:
-                difference = found
-        size = 1 if size == 1 and len(difference.path) < before else size // 2
+                difference = shorter
+        size = 1 if size == 1 and len(difference.path) < old_length else size // 2
     return difference
 
 
-def along(pair: Pair, start: Place, steps: Sequence[Step]) -> Difference | None:
-    """What a run shows that takes these steps, but for those that are not possible."""
+def along(setup: Pair, start: Place, steps: Sequence[Step]) -> Difference | None:
+    """Run ``steps``, skipping those that are not enabled, and return the first difference."""
     try:
-        with side_by_side(pair, start) as run:
+        with side_by_side(setup, start) as run:
             for step in steps:
-                way = next((way for way in pair.ways.out_of(run.place) if way.step == step), None)
-                if way is not None:
-                    run.take(way)
+                edge = next((edge for edge in setup.ways.out_of(run.place) if edge.step == step), None)
+                if edge is not None:
+                    run.take(edge)
     except Difference as difference:
         return difference
     return None

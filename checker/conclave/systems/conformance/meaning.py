@@ -1,4 +1,4 @@
-"""What a value of an implementation is in the model: enums go by name, records by field, as far as it tells."""
+"""Maps values of an implementation to values of the model: enums by name, records by field."""
 
 from __future__ import annotations
 
@@ -14,94 +14,94 @@ from conclave.language.types import Plain, Type
 from conclave.language.values import View, lower
 
 UNKNOWN: Any = object()
-"""The model has nothing in the place of a value: then the implementation has to tell all of it."""
+"""Marks that the model has no value to fill in from, so the implementation's value must be complete."""
 
 
 class Misfit(Exception):
-    """A value that the model cannot have in this place."""
+    """A value that the model's type does not contain."""
 
 
-def meaning(of: Type, value: Any, held: Plain = UNKNOWN) -> Plain:
-    """The value of type ``of`` that an implementation means by ``value``.
+def meaning(value_type: Type, value: Any, default: Plain = UNKNOWN) -> Plain:
+    """Convert an implementation's ``value`` to a plain value of ``value_type``, or raise ``TypeMismatch``.
 
-    Fields of records and keys of maps that it does not tell are as in ``held``, which is what the model has there.
-    Raises ``Misfit`` where the type has no such value.
+    Record fields and map keys that ``value`` omits are taken from ``default``, the model's own value.
     """
     if isinstance(value, View):
-        return _own(of, value)
-    if isinstance(of, types.OptionalType):
-        return None if value is None else meaning(of.of, value, UNKNOWN if held is None else held)
-    if isinstance(of, types.EnumType):
-        return _member(of, value)
-    if isinstance(of, UnionType):
-        return _variant(of, value, held)
-    if isinstance(of, types.RecordType):
-        return _parts(dict(of.fields), _fields(of, value), held, of)
-    if isinstance(of, types.MapType):
-        return _parts(dict.fromkeys(of.keys, of.of), _keyed(of, value), held, of)
-    if of.is_scalar:
-        is_open = isinstance(of, types.IntType) and of.is_open and type(value) is int
-        if not is_open and not of.contains(value):
-            raise _misfit(of, value)
+        return _own(value_type, value)
+    if isinstance(value_type, types.OptionalType):
+        return None if value is None else meaning(value_type.of, value, UNKNOWN if default is None else default)
+    if isinstance(value_type, types.EnumType):
+        return _member(value_type, value)
+    if isinstance(value_type, UnionType):
+        return _variant(value_type, value, default)
+    if isinstance(value_type, types.RecordType):
+        return _parts(dict(value_type.fields), _fields(value_type, value), default, value_type)
+    if isinstance(value_type, types.MapType):
+        return _parts(dict.fromkeys(value_type.keys, value_type.of), _keyed(value_type, value), default, value_type)
+    if value_type.is_scalar:
+        is_open = isinstance(value_type, types.IntType) and value_type.is_open and type(value) is int
+        if not is_open and not value_type.contains(value):
+            raise _misfit(value_type, value)
         return value
-    found = [meaning(of.of, one) for one in _elements(of, value)]  # type: ignore[attr-defined]
-    if isinstance(of, types.SetType):
-        return frozenset(found)
-    return of.canonical(found) if isinstance(of, types.BagType) else tuple(found)
+    elements = [meaning(value_type.of, element) for element in _elements(value_type, value)]  # type: ignore[attr-defined]
+    if isinstance(value_type, types.SetType):
+        return frozenset(elements)
+    return value_type.canonical(elements) if isinstance(value_type, types.BagType) else tuple(elements)
 
 
-def _own(of: Type, value: View) -> Plain:
-    """A value that was made with a type of the model itself."""
+def _own(value_type: Type, value: View) -> Plain:
     try:
-        return lower(of, value)
-    except ModelFault as problem:
-        raise Misfit(str(problem)) from None
+        return lower(value_type, value)
+    except ModelFault as error:
+        raise Misfit(str(error)) from None
 
 
-def _member(of: types.EnumType, value: Any) -> Plain:
+def _member(value_type: types.EnumType, value: Any) -> Plain:
     name = value.name if isinstance(value, Enum) else value
-    if not isinstance(name, str) or name not in of.of.__members__:
-        raise _misfit(of, value)
-    return of.of[name]
+    if not isinstance(name, str) or name not in value_type.of.__members__:
+        raise _misfit(value_type, value)
+    return value_type.of[name]
 
 
-def _variant(of: UnionType, value: Any, held: Plain) -> Plain:
-    """A value of one of several classes: that of the same name, or else the only one that has the fields."""
-    told = dict(_fields(of, value))
-    name = told.pop("class", type(value).__name__)
-    fitting = [one for one in of.variants if one.cls.__name__ == name]
-    if not fitting and "class" not in _fields(of, value):
-        fitting = [one for one in of.variants if set(told) == set(one.names)]
-        fitting = fitting or [one for one in of.variants if set(told) <= set(one.names)]
-    if not fitting:
-        raise _misfit(of, value)
-    if len(fitting) > 1:
-        names = [one.cls.__name__ for one in fitting]
+def _variant(value_type: UnionType, value: Any, default: Plain) -> Plain:
+    """Convert a value of a union: choose the variant by class name, or else the only one with these fields."""
+    given = dict(_fields(value_type, value))
+    name = given.pop("class", type(value).__name__)
+    matches = [variant for variant in value_type.variants if variant.cls.__name__ == name]
+    if not matches and "class" not in _fields(value_type, value):
+        matches = [variant for variant in value_type.variants if set(given) == set(variant.names)]
+        matches = matches or [variant for variant in value_type.variants if set(given) <= set(variant.names)]
+    if not matches:
+        raise _misfit(value_type, value)
+    if len(matches) > 1:
+        names = [variant.cls.__name__ for variant in matches]
         raise UsageError(
             f"{value!r} may be {' or '.join(names)}: use a class of that name, or a dictionary with "
             f'"class": "{names[0]}"'
         )
-    known, own = (None, UNKNOWN) if held is UNKNOWN else of.variant(held)
-    (one,) = fitting
-    return of.of_variant(of.variants.index(one), meaning(one, told, own if known == one else UNKNOWN))
-
-
-def _parts(types_: Mapping[Any, Type], told: Mapping[Any, Any], held: Plain, of: Type) -> Plain:
-    """The parts of a record or map, of which some may be left out."""
-    for name in told:
-        if name not in types_:
-            raise Misfit(f"there is no {name} in {of}")
-    if held is UNKNOWN and len(told) < len(types_):
-        lacking = next(name for name in types_ if name not in told)
-        raise Misfit(f"{told} does not say what {lacking} is")
-    known = [UNKNOWN] * len(types_) if held is UNKNOWN else held
-    return tuple(
-        meaning(part, told[name], one) if name in told else one
-        for (name, part), one in zip(types_.items(), known, strict=True)
+    default_kind, fallback = (None, UNKNOWN) if default is UNKNOWN else value_type.variant(default)
+    (match,) = matches
+    return value_type.of_variant(
+        value_type.variants.index(match), meaning(match, given, fallback if default_kind == match else UNKNOWN)
     )
 
 
-def _fields(of: Type, value: Any) -> Mapping[str, Any]:
+def _parts(part_types: Mapping[Any, Type], given: Mapping[Any, Any], default: Plain, value_type: Type) -> Plain:
+    """Convert the parts of a record or map, and fill in omitted ones from ``default``."""
+    for name in given:
+        if name not in part_types:
+            raise Misfit(f"there is no {name} in {value_type}")
+    if default is UNKNOWN and len(given) < len(part_types):
+        missing = next(name for name in part_types if name not in given)
+        raise Misfit(f"{given} does not say what {missing} is")
+    defaults = [UNKNOWN] * len(part_types) if default is UNKNOWN else default
+    return tuple(
+        meaning(part, given[name], fallback) if name in given else fallback
+        for (name, part), fallback in zip(part_types.items(), defaults, strict=True)
+    )
+
+
+def _fields(value_type: Type, value: Any) -> Mapping[str, Any]:
     if isinstance(value, Mapping):
         return value
     if is_dataclass(value) and not isinstance(value, type):
@@ -110,30 +110,29 @@ def _fields(of: Type, value: Any) -> Mapping[str, Any]:
         named: Mapping[str, Any] = value._asdict()
         return named
     if (
-        isinstance(of, ClassType)
-        and of.cls is tuple
+        isinstance(value_type, ClassType)
+        and value_type.cls is tuple
         and isinstance(value, tuple | list)
-        and len(value) == len(of.names)
+        and len(value) == len(value_type.names)
     ):
-        return dict(zip(of.names, value, strict=True))
-    raise _misfit(of, value)
+        return dict(zip(value_type.names, value, strict=True))
+    raise _misfit(value_type, value)
 
 
-def _keyed(of: types.MapType, value: Any) -> Mapping[Plain, Any]:
-    """A map may be told as a list, too."""
+def _keyed(value_type: types.MapType, value: Any) -> Mapping[Plain, Any]:
     if isinstance(value, Mapping):
-        return {meaning(of.domain, key): one for key, one in value.items()}
-    told = _elements(of, value)
-    if len(told) != len(of.keys):
-        raise _misfit(of, value)
-    return dict(zip(of.keys, told, strict=True))
+        return {meaning(value_type.domain, key): item for key, item in value.items()}
+    items = _elements(value_type, value)
+    if len(items) != len(value_type.keys):
+        raise _misfit(value_type, value)
+    return dict(zip(value_type.keys, items, strict=True))
 
 
-def _elements(of: Type, value: Any) -> list[Any]:
+def _elements(value_type: Type, value: Any) -> list[Any]:
     if isinstance(value, str | bytes | Mapping) or not hasattr(value, "__iter__"):
-        raise _misfit(of, value)
+        raise _misfit(value_type, value)
     return list(value)
 
 
-def _misfit(of: Type, value: Any) -> Misfit:
-    return Misfit(f"{value!r} is no value of {of}")
+def _misfit(value_type: Type, value: Any) -> Misfit:
+    return Misfit(f"{value!r} is no value of {value_type}")

@@ -1,4 +1,4 @@
-"""A model, and what starts a system that is to do the same."""
+"""A model paired with the factory of the system that should conform to it."""
 
 from __future__ import annotations
 
@@ -18,12 +18,11 @@ from conclave.runs.real_numbers import raised, that_counts_on
 from conclave.systems.conformance.ways import Ways
 
 MOST_KEPT = 100_000
-"""Steps of the model whose outcome is remembered."""
 
 
 @dataclass(frozen=True)
 class Where:
-    """A variable, or what one party has in it, and where that stands in a state."""
+    """The position in a state of a variable, or of one party's entry in it."""
 
     name: str
     type: Type
@@ -31,20 +30,19 @@ class Where:
     key: int | None = None
 
     def read(self, state: State) -> Plain:
-        """What is there in a state."""
         return state[self.variable] if self.key is None else state[self.variable][self.key]
 
 
 class Pair:
-    """What all runs have in common. doubt: why the sizes that were found for the model may not suffice."""
+    """Data shared by all runs. ``size_warning`` explains why the model's inferred open sizes may be too small."""
 
-    def __init__(self, model: Model, start: Callable[..., Any], doubt: str = "") -> None:
-        self.start, self.ways = start, Ways(model, doubt)
+    def __init__(self, model: Model, start: Callable[..., Any], size_warning: str = "") -> None:
+        self.start, self.ways = start, Ways(model, size_warning)
         self.model = self.ways.model
         self.real = that_counts_on(model) if model.counting else model
-        """With endless numbers as they are, where states of the model keep only the distances between them."""
+        """The model with absolute counter values; states of ``model`` are normalized."""
         self.seen: Model = type(self.real)(**model.parameters)
-        """What the system may look at: the model as it stands, before the step that is being taken."""
+        """The model that the system may inspect. It holds the state before the current step."""
         self.rules = {rule.name: rule for rule in self.real.rules}
         self.parties = parties(self.real)
         self._interpreter = Interpreter(self.real)
@@ -52,12 +50,12 @@ class Pair:
         self.up = lru_cache(MOST_KEPT)(self._up)
         self.where = cache(self._where)
         self.steps = 0
-        """How many steps systems have taken."""
+        """Total number of steps that systems have taken."""
         self.compared: set[str] = set()
-        """What was compared of nodes."""
+        """Names of the variables that have been compared."""
 
     def named(self, state: State, step: Step) -> Step:
-        """A step with endless numbers as they are in a state."""
+        """Return ``step`` with its counter arguments shifted to their absolute values in ``state``."""
         if not self.model.counting:
             return step
         self.model.load(state)
@@ -69,16 +67,14 @@ class Pair:
         return outcome
 
     def _up(self, state: State) -> tuple[Plain, ...]:
-        """Who is up."""
         self.seen.load(state)
         return tuple(party for party in self.parties if self.seen.is_up(party))
 
     def _where(self, party: Plain, name: str) -> Where | None:
-        """Where a party has a variable; None where there is no such variable."""
-        of = self.real.variables.get(name)
-        if of is None or name in self.real.networks:
+        value_type = self.real.variables.get(name)
+        if value_type is None or name in self.real.networks:
             return None
-        place = list(self.real.variables).index(name)
-        if isinstance(of, MapType) and party in of.domain:
-            return Where(f"{name}[{show(party)}]", of.of, place, of.keys.index(party))
-        return Where(name, of, place)
+        index = list(self.real.variables).index(name)
+        if isinstance(value_type, MapType) and party in value_type.domain:
+            return Where(f"{name}[{show(party)}]", value_type.of, index, value_type.keys.index(party))
+        return Where(name, value_type, index)

@@ -1,4 +1,4 @@
-"""Runs written down: the steps by name, and what the first state has where there are several."""
+"""Runs given in a test: the names of the steps, and the values that select an initial state."""
 
 from __future__ import annotations
 
@@ -17,62 +17,60 @@ from conclave.systems.conformance.ways import Place
 
 
 def start_words(model: Model, initial: State) -> dict[str, Any]:
-    """What tells an initial state from the others, in plain Python."""
     values = dict(zip(model.variables, initial, strict=True))
     return {
-        name: plain_python(of, values[name])
-        for name, of in model.variables.items()
+        name: plain_python(value_type, values[name])
+        for name, value_type in model.variables.items()
         if name not in model.networks and len(list(islice(model.initial_values[name], 2))) > 1
     }
 
 
-def plain_python(of: Type, value: Plain) -> Any:
-    """A value that reads the same in a program of anybody: enums by name, records by field."""
+def plain_python(value_type: Type, value: Plain) -> Any:
+    """Convert a value to built-in types: enums by name, records by field."""
     if value is None:
         return None
-    if isinstance(of, types.OptionalType):
-        return plain_python(of.of, value)
-    if isinstance(of, types.EnumType):
+    if isinstance(value_type, types.OptionalType):
+        return plain_python(value_type.of, value)
+    if isinstance(value_type, types.EnumType):
         return value.name
-    if isinstance(of, types.RecordType):
-        return {name: plain_python(part, one) for (name, part), one in zip(of.fields, value, strict=True)}
-    if isinstance(of, types.MapType | types.FifoType | types.BagType | types.SetType):
-        return [plain_python(of.of, one) for one in value]
+    if isinstance(value_type, types.RecordType):
+        return {name: plain_python(part, item) for (name, part), item in zip(value_type.fields, value, strict=True)}
+    if isinstance(value_type, types.MapType | types.FifoType | types.BagType | types.SetType):
+        return [plain_python(value_type.of, item) for item in value]
     return value
 
 
-def follow(pair: Pair, start: Mapping[str, Any], run: Sequence[str]) -> Difference | None:
-    """What a run shows that is given by names. Raises ``UsageError`` where the model has no such run."""
+def follow(setup: Pair, start: Mapping[str, Any], run: Sequence[str]) -> Difference | None:
+    """Run the named steps and return the first difference. Raise ``UsageError`` if the model has no such run."""
     try:
-        with side_by_side(pair, _place(pair, start)) as going:
+        with side_by_side(setup, _place(setup, start)) as lockstep:
             for number, name in enumerate(run, start=1):
-                ways = {str(pair.named(going.state, way.step)): way for way in pair.ways.out_of(going.place)}
-                if name not in ways:
+                edges = {str(setup.named(lockstep.state, e.step)): e for e in setup.ways.out_of(lockstep.place)}
+                if name not in edges:
                     raise UsageError(
-                        f"step {number} of the run, {name}, is not possible{nearest(name, ways)}\n"
-                        f"    possible there: {', '.join(ways) or 'nothing'}"
+                        f"step {number} of the run, {name}, is not possible{nearest(name, edges)}\n"
+                        f"    possible there: {', '.join(edges) or 'nothing'}"
                     )
-                going.take(ways[name])
+                lockstep.take(edges[name])
     except Difference as difference:
         return difference
     return None
 
 
-def _place(pair: Pair, start: Mapping[str, Any]) -> Place:
-    """The first initial state that has these values."""
-    names = list(pair.model.variables)
+def _place(setup: Pair, start: Mapping[str, Any]) -> Place:
+    names = list(setup.model.variables)
     for name in start:
         if name not in names:
             raise UsageError(f"start names {name}, which is no variable of the model{nearest(name, names)}")
-    for place in pair.ways.initial:
-        state = pair.ways.state(place)
-        if all(_has(pair.model.variables[name], state[names.index(name)], value) for name, value in start.items()):
-            return place
+    for packed in setup.ways.initial:
+        state = setup.ways.state(packed)
+        if all(_has(setup.model.variables[name], state[names.index(name)], value) for name, value in start.items()):
+            return packed
     raise UsageError(f"the model does not start with {dict(start)}")
 
 
-def _has(of: Type, plain: Plain, value: Any) -> bool:
+def _has(value_type: Type, plain: Plain, value: Any) -> bool:
     try:
-        return bool(meaning(of, value, plain) == plain)
+        return bool(meaning(value_type, value, plain) == plain)
     except Misfit:
         return False

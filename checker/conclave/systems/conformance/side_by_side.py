@@ -1,4 +1,4 @@
-"""A run of a model, and the same run of a system: compared after every step."""
+"""Executes one run on the model and on the system, and compares them after every step."""
 
 from __future__ import annotations
 
@@ -22,25 +22,25 @@ from conclave.systems.conformance.ways import Place, Way
 
 
 class Difference(Exception):
-    """The system does something else than the model.
+    """The system deviates from the model.
 
-    trace: the run of the model, with the step in question at its end. start, path: the same, as ``Ways`` has it.
+    ``trace`` is the model's run up to the failing step; ``start`` and ``path`` are that run in ``LazyStateGraph``.
     """
 
-    def __init__(self, what: str, trace: Trace, start: Place, path: Sequence[Step]) -> None:
-        super().__init__(what)
-        self.what, self.trace, self.start, self.path = what, trace, start, tuple(path)
+    def __init__(self, description: str, trace: Trace, start: Place, path: Sequence[Step]) -> None:
+        super().__init__(description)
+        self.what, self.trace, self.start, self.path = description, trace, start, tuple(path)
 
     @property
     def is_endless(self) -> bool:
-        """Whether a step did not come to an end: to see that again takes long."""
+        """Whether a step timed out, which is slow to reproduce."""
         return isinstance(self.__cause__, Endless)
 
 
 @contextmanager
-def side_by_side(pair: Pair, place: Place) -> Iterator[SideBySide]:
-    """Begin a run in an initial state, with a new system. Raises ``Difference`` if that is not as the model."""
-    run = SideBySide(pair, place)
+def side_by_side(setup: Pair, initial: Place) -> Iterator[SideBySide]:
+    """Start a run with a new system. Raise ``Difference`` if its initial state differs from the model's."""
+    run = SideBySide(setup, initial)
     try:
         if run.calls.offers("start"):
             run.calls.call("start")
@@ -51,44 +51,40 @@ def side_by_side(pair: Pair, place: Place) -> Iterator[SideBySide]:
 
 
 class SideBySide:
-    """One run."""
-
-    def __init__(self, pair: Pair, place: Place) -> None:
-        self.pair, self.start, self.place = pair, place, place
-        self.initial = self.state = pair.ways.state(place)
+    def __init__(self, setup: Pair, packed: Place) -> None:
+        self.pair, self.start, self.place = setup, packed, packed
+        self.initial = self.state = setup.ways.state(packed)
         self.path: list[Step] = []
-        """The steps so far."""
         self._outcomes: list[tuple[State, StepOutcome]] = []
-        self._messages = Messages(pair.real)
-        pair.seen.load(self.state)
-        self.calls = Calls(pair.start, pair.seen, self._messages.send)
-        self._views = Views(pair, self.calls)
+        self._messages = Messages(setup.real)
+        setup.seen.load(self.state)
+        self.calls = Calls(setup.start, setup.seen, self._messages.send)
+        self._views = Views(setup, self.calls)
 
-    def take(self, way: Way) -> None:
-        """Let both take a step. Raises ``Difference`` if the system is not as the model then."""
-        pair, before = self.pair, self.state
-        outcome = pair.outcome(before, way.step)
+    def take(self, edge: Way) -> None:
+        """Take a step in both. Raise ``Difference`` if the system then differs from the model."""
+        setup, before = self.pair, self.state
+        outcome = setup.outcome(before, edge.step)
         assert outcome.state is not None
-        self.path.append(way.step)
+        self.path.append(edge.step)
         self._outcomes.append((before, outcome))
-        pair.steps += 1
-        pair.seen.load(before)
+        setup.steps += 1
+        setup.seen.load(before)
         try:
-            self._do(pair.rules[way.step.rule], outcome.step)
+            self._do(setup.rules[edge.step.rule], outcome.step)
         except ConclaveError:
             raise
-        except Exception as problem:
-            told = problem if isinstance(problem, Endless) else f"raises {problem!r}"
-            raise self._difference([f"the system {told}"]) from problem
-        self.place, self.state = way.target, outcome.state
+        except Exception as error:
+            text = error if isinstance(error, Endless) else f"raises {error!r}"
+            raise self._difference([f"the system {text}"]) from error
+        self.place, self.state = edge.target, outcome.state
         self.compare(outcome.sent, before)
 
     def _do(self, rule: Rule, step: Step) -> None:
-        """Have the system take a step."""
-        arguments = [lift(one.type, one.value) for one in step.arguments]
+        arguments = [lift(argument.type, argument.value) for argument in step.arguments]
         if rule.network is not None:
-            if rule.action is Action.METHOD:  # else a link does something by itself
-                target, source, content = (one.value for one in step.arguments[:3])
+            if rule.action is Action.METHOD:  # other actions are faults of the link
+                target, source, content = (argument.value for argument in step.arguments[:3])
                 message = self._messages.arriving(rule.network, source, target, content)
                 self.calls.call("deliver", *arguments[:2], message, *arguments[3:])
         elif rule.name in ("crash", "restart"):
@@ -99,21 +95,20 @@ class SideBySide:
             self.calls.call(rule.name, *arguments)
 
     def compare(self, sent: Iterable[Message], before: State) -> None:
-        """Compare the messages of a step, what nodes have after it, and what they would do by themselves."""
         self.pair.seen.load(self.state)
-        wrong = [*self._messages.differences(sent, before), *self._views.differences(self.state)]
-        wrong = self._messages.with_late_ones(wrong, self.state)
-        wrong = wrong or [*self._views.unallowed(self.state, self.place)]
-        if wrong:
-            raise self._difference(wrong)
+        problems = [*self._messages.differences(sent, before), *self._views.differences(self.state)]
+        problems = self._messages.with_late_ones(problems, self.state)
+        problems = problems or [*self._views.unallowed(self.state, self.place)]
+        if problems:
+            raise self._difference(problems)
         self._messages.settle(self.state)
 
-    def _difference(self, wrong: Sequence[str]) -> Difference:
-        pair = self.pair
+    def _difference(self, problems: Sequence[str]) -> Difference:
+        setup = self.pair
         steps = [
-            trace_step(pair.real, pair.rules[outcome.step.rule], number, before, outcome)
+            trace_step(setup.real, setup.rules[outcome.step.rule], number, before, outcome)
             for number, (before, outcome) in enumerate(self._outcomes, start=1)
         ]
         return Difference(
-            "\n".join(dict.fromkeys(wrong)), Trace(pair.real, self.initial, tuple(steps)), self.start, self.path
+            "\n".join(dict.fromkeys(problems)), Trace(setup.real, self.initial, tuple(steps)), self.start, self.path
         )

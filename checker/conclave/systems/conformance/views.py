@@ -1,4 +1,4 @@
-"""What nodes of a system have, and what they would do by themselves, beside the model."""
+"""Compares the variables of a system's nodes, and the steps that they want to take, with the model."""
 
 from __future__ import annotations
 
@@ -20,13 +20,10 @@ from conclave.systems.conformance.ways import Place
 
 
 class Views:
-    """The nodes of one system."""
-
-    def __init__(self, pair: Pair, calls: Calls) -> None:
-        self._pair, self._calls = pair, calls
+    def __init__(self, setup: Pair, driver: Calls) -> None:
+        self._pair, self._calls = setup, driver
 
     def differences(self, state: State) -> Iterator[str]:
-        """What those that are up have otherwise than in the model."""
         for party in self._pair.up(state):
             view = self._calls.call("view", party)
             if not isinstance(view, Mapping):
@@ -36,59 +33,57 @@ class Views:
                 yield from self._difference(state, party, name, value)
 
     def _difference(self, state: State, party: Plain, name: str, value: Any) -> Iterator[str]:
-        where = self._pair.where(party, name)
-        if where is None:
+        slot = self._pair.where(party, name)
+        if slot is None:
             yield from self._other_answer(state, party, name, value)
             return
-        plain, of = where.read(state), where.type
+        expected, var_type = slot.read(state), slot.type
         try:
-            told = meaning(of, value, plain)
-        except Misfit as problem:
-            yield f"{where.name} is {of.show(plain)} in the model; in the system {problem}"
+            actual = meaning(var_type, value, expected)
+        except Misfit as error:
+            yield f"{slot.name} is {var_type.show(expected)} in the model; in the system {error}"
             return
-        if told != plain:
-            yield f"{where.name} is {of.show(plain)} in the model, and {of.show(told)} in the system"
+        if actual != expected:
+            yield f"{slot.name} is {var_type.show(expected)} in the model, and {var_type.show(actual)} in the system"
 
     def _other_answer(self, state: State, party: Plain, name: str, value: Any) -> Iterator[str]:
-        """The same for a question to the model, such as ``is_leader``."""
         model = self._pair.seen
-        question = getattr(type(model), name, None)
-        if not callable(question) or name in model.networks:
-            known = [one for one in model.variables if one not in model.networks]
+        method = getattr(type(model), name, None)
+        if not callable(method) or name in model.networks:
+            variables = [key for key in model.variables if key not in model.networks]
             raise UsageError(
-                f"view({show(party)}) tells of {name}, which the model has not{nearest(name, known)}\n"
-                f"    its variables: {', '.join(known)}"
+                f"view({show(party)}) tells of {name}, which the model has not{nearest(name, variables)}\n"
+                f"    its variables: {', '.join(variables)}"
             )
         model.load(state)
-        if (answer := question(model, party)) != value:
-            yield f"{name}({show(party)}) is {show(answer)} in the model, and {show(value)} in the system"
+        if (expected := method(model, party)) != value:
+            yield f"{name}({show(party)}) is {show(expected)} in the model, and {show(value)} in the system"
 
-    def unallowed(self, state: State, place: Place) -> Iterator[str]:
-        """What nodes would do by themselves, but may not by the model; or that nobody would, but somebody has to."""
+    def unallowed(self, state: State, packed: Place) -> Iterator[str]:
+        """Report wanted steps that the model does not enable, and a system that is idle while the model is not."""
         if not self._calls.offers("wants"):
             return
-        possible = [way.step for way in self._pair.ways.out_of(place)]
-        wishes = [(party, wish) for party in self._pair.up(state) for wish in self._calls.call("wants", party)]
-        for party, wish in wishes:
-            rule, *others = (wish,) if isinstance(wish, str) else wish
+        enabled = [edge.step for edge in self._pair.ways.out_of(packed)]
+        requests = [(party, request) for party in self._pair.up(state) for request in self._calls.call("wants", party)]
+        for party, request in requests:
+            rule, *arguments = (request,) if isinstance(request, str) else request
             if rule not in self._pair.rules:
                 hint = nearest(rule, self._pair.rules)
                 raise UsageError(f"wants({show(party)}) names {rule}, which is no rule of the model{hint}")
-            wanted = [party, *others]
-            if not any(step.rule == rule and _begins_with(step, wanted) for step in possible):
-                allowed = ", ".join(str(step) for step in possible if _begins_with(step, [party])) or "nothing"
-                told = ", ".join(map(show, wanted))
-                yield f"the system would do {rule}({told}) now; the model allows {allowed} there"
+            wanted = [party, *arguments]
+            if not any(step.rule == rule and _begins_with(step, wanted) for step in enabled):
+                allowed = ", ".join(str(step) for step in enabled if _begins_with(step, [party])) or "nothing"
+                shown = ", ".join(map(show, wanted))
+                yield f"the system would do {rule}({shown}) now; the model allows {allowed} there"
         rules = self._pair.rules
-        due = [str(step) for step in possible if _goes_on(rules[step.rule])]
-        if due and not wishes and not any(rules[step.rule].kind is RuleKind.RECEIVE for step in possible):
-            yield f"nobody in the system would do anything now; the model goes on with {' or '.join(due)}"
+        progress_steps = [str(step) for step in enabled if _goes_on(rules[step.rule])]
+        if progress_steps and not requests and not any(rules[step.rule].kind is RuleKind.RECEIVE for step in enabled):
+            yield f"nobody in the system would do anything now; the model goes on with {' or '.join(progress_steps)}"
 
 
 def _goes_on(rule: Rule) -> bool:
-    """Whether the algorithm goes on by a rule."""
     return rule.kind is not RuleKind.FAULT and not belongs_to_environment(rule)
 
 
 def _begins_with(step: Step, values: list[Any]) -> bool:
-    return [one.value for one in step.arguments[: len(values)]] == values
+    return [argument.value for argument in step.arguments[: len(values)]] == values

@@ -1,6 +1,6 @@
-"""What lines say about elections, in words that all systems share. No model is involved, and nothing is guessed.
+"""Acts: statements of log lines about elections, in terms common to all systems. Nothing is guessed.
 
-``rules.py`` holds these acts against the rules of the protocol; ``elections.py`` lists the elections that failed.
+``rules.py`` checks acts against the rules of the protocol; ``elections.py`` lists the failed elections.
 """
 
 from __future__ import annotations
@@ -15,7 +15,7 @@ if TYPE_CHECKING:
 
 
 class Does(Enum):
-    """What a member does. A format leaves out what its lines do not say for certain."""
+    """The kind of an act. A format emits only acts that its lines state for certain."""
 
     START = "starts, in `term` if it reads one from stable storage; its last lines may be lost unless `is_whole`"
     RESET = "starts with empty stable storage, which the system allows"
@@ -42,10 +42,9 @@ class Does(Enum):
 
 @dataclass(frozen=True, slots=True)
 class Act:
-    """What one line says.
+    """One statement of a log line. ``ActKind`` gives the meaning of the fields for each kind.
 
-    is_trial: it is about a pre-vote, which binds nobody. voters: at least so many members vote. needed: at least so
-    many votes elect. Both are 0 if no line tells.
+    ``voters`` and ``needed`` are lower bounds on the number of voters and on the quorum; 0 if unknown.
     """
 
     does: Does
@@ -64,10 +63,11 @@ class Act:
 
 @dataclass(frozen=True)
 class Evidence:
-    """The acts of each member that has a log, in the order of its lines.
+    """The acts of each member that has a log, in log order.
 
-    unsure: names that may stand for the same member as another name does. always: the acts that leave a line each
-    time, so that a log without such a line tells that the member did not act so. voters: all that vote, if known.
+    ambiguous: names that may denote the same member as another name.
+    always_logged: kinds of acts that always leave a line, so that a missing line proves their absence.
+    voters: all voting members, if known.
     """
 
     acts: Mapping[str, Sequence[Act]] = field(default_factory=dict)
@@ -78,4 +78,4 @@ class Evidence:
     has_votes: bool = True
     """Whether members vote. If they compete for a lock instead, the size of the cluster does not matter."""
     term: str = "term"
-    """What the system calls a term."""
+    """The system's word for a term."""

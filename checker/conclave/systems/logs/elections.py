@@ -1,4 +1,4 @@
-"""The elections that failed: who stood, how often, with how many votes, and who refused. One log is enough."""
+"""Lists failed elections: the candidate, its attempts and votes, and who refused. One log is enough."""
 
 from __future__ import annotations
 
@@ -12,15 +12,17 @@ from conclave.systems.logs.event import Line
 
 SILENT = "did not answer"
 LATE = 0.5
-"""Seconds by which the line of a voter may precede that of the candidate, since clocks differ."""
+"""How far a voter's line may precede the candidate's."""
 
 
 @dataclass(frozen=True)
 class Failure:
-    """Attempts of one candidate in a row, with no leader elected between them.
+    """Consecutive attempts of one candidate, with no leader elected between them.
 
-    times: 0 if it could not even stand. terms: the first and the last, if the system has terms. votes: the most that it
-    got, if its log tells. voters, needed: 0 if unknown. refusals: why members gave no vote. reasons: other causes.
+    times: the number of attempts; 0 if it could not become a candidate.
+    terms: the first and the last term, if the system has terms.
+    votes: the most votes that it received, if logged, out of ``voters`` with quorum ``needed`` (0 if unknown).
+    refusals: for each member, why it gave no vote. Other causes are in ``reasons``.
     """
 
     candidate: str
@@ -36,11 +38,10 @@ class Failure:
 
     @property
     def why(self) -> str:
-        """All that is known of the cause, in words."""
         by_reason: dict[str, list[str]] = {}
         for member, reason in self.refusals.items():
             by_reason.setdefault(reason, []).append(member)
-        return "; ".join([*(f"{listed(who)} {reason}" for reason, who in by_reason.items()), *self.reasons])
+        return "; ".join([*(f"{listed(members)} {reason}" for reason, members in by_reason.items()), *self.reasons])
 
 
 @dataclass
@@ -60,32 +61,31 @@ class _Attempt:
     refusals: dict[str, str] = field(default_factory=dict)
     reasons: list[str] = field(default_factory=list)
     spoke: set[tuple[str, bool]] = field(default_factory=set)
-    """The voters whose logs tell of it, and whether of its pre-vote."""
+    """Pairs of a voter whose log mentions the attempt, and whether that was in the pre-vote."""
 
 
 def failures(evidence: Evidence) -> list[Failure]:
-    """All of them, in the order in which they began."""
     attempts = {node: list(_own(node, acts)) for node, acts in evidence.acts.items()}
     _add_voters(evidence, attempts)
     wins = [
-        (one, node if one.other is None else one.other)
+        (act, node if act.other is None else act.other)
         for node, acts in evidence.acts.items()
-        for one in acts
-        if (one.does is Does.WIN and not one.is_trial) or (one.does is Does.FOLLOW and one.other)
+        for act in acts
+        if (act.does is Does.WIN and not act.is_trial) or (act.does is Does.FOLLOW and act.other)
     ]
-    winners = {one.term: winner for one, winner in wins if one.term is not None}
+    winners = {act.term: winner for act, winner in wins if act.term is not None}
     elected: dict[object, float] = {}
-    for one, _ in wins:
-        if one.term is not None or one.does is Does.WIN:
-            key = one.line if one.term is None else one.term
-            elected[key] = min(elected.get(key, one.line.time), one.line.time)
+    for act, _ in wins:
+        if act.term is not None or act.does is Does.WIN:
+            key = act.line if act.term is None else act.term
+            elected[key] = min(elected.get(key, act.line.time), act.line.time)
     times = sorted(elected.values())
-    rows: dict[tuple[str, int], list[_Attempt]] = {}
-    for node, own in attempts.items():
-        last = {one.term: one for one in own}
-        follows = (one.line.time for one in evidence.acts.get(node, ()) if one.does is Does.FOLLOW)
+    streaks: dict[tuple[str, int], list[_Attempt]] = {}
+    for node, node_attempts in attempts.items():
+        last = {attempt.term: attempt for attempt in node_attempts}
+        follows = (act.line.time for act in evidence.acts.get(node, ()) if act.does is Does.FOLLOW)
         settled = max((*times[-1:], *follows), default=0.0)
-        for attempt in own:
+        for attempt in node_attempts:
             winner = None if attempt.term is None or last[attempt.term] is not attempt else winners.get(attempt.term)
             if attempt.has_won or winner == node or (not attempt.stood and attempt.line.time < settled):
                 continue
@@ -94,88 +94,86 @@ def failures(evidence: Evidence) -> list[Failure]:
                 attempt.end = ""
             elif attempt.is_open:
                 attempt.reasons.append("its log tells no result of the last attempt")
-            rows.setdefault((node, bisect_right(times, attempt.line.time)), []).append(attempt)
-    return sorted(map(_failure, rows.values()), key=lambda one: one.first.time)
+            streaks.setdefault((node, bisect_right(times, attempt.line.time)), []).append(attempt)
+    return sorted(map(_failure, streaks.values()), key=lambda failure: failure.first.time)
 
 
 def _own(node: str, acts: Sequence[Act]) -> Iterator[_Attempt]:
-    """The attempts that the log of the candidate tells of."""
-    last: _Attempt | None = None
-    for one in acts:
-        if one.does is Does.STAND:
-            if last is None or not last.is_trial or one.is_trial or last.term != one.term:
-                last = _Attempt(node, one.line, one.term)
-                yield last
-            last.is_trial, last.granted, last.refusals = one.is_trial, {node}, {}
-            last.votes, last.voters = (1 if one.is_whole else one.votes), max(last.voters, one.voters)
-        elif one.does is Does.FAIL and last is None:
-            yield _Attempt(node, one.line, None, stood=False, reasons=[one.why])
-        elif last is not None:
-            _note(last, one)
-            if one.does is Does.START:
-                last.reasons.append("was restarted")
-            if last.has_won or one.does in (Does.START, Does.FOLLOW, Does.FAIL, Does.QUIT):
-                last = None
-    if last is not None:
-        last.is_open = True
+    current: _Attempt | None = None
+    for act in acts:
+        if act.does is Does.STAND:
+            if current is None or not current.is_trial or act.is_trial or current.term != act.term:
+                current = _Attempt(node, act.line, act.term)
+                yield current
+            current.is_trial, current.granted, current.refusals = act.is_trial, {node}, {}
+            current.votes, current.voters = (1 if act.is_whole else act.votes), max(current.voters, act.voters)
+        elif act.does is Does.FAIL and current is None:
+            yield _Attempt(node, act.line, None, stood=False, reasons=[act.why])
+        elif current is not None:
+            _note(current, act)
+            if act.does is Does.START:
+                current.reasons.append("was restarted")
+            if current.has_won or act.does in (Does.START, Does.FOLLOW, Does.FAIL, Does.QUIT):
+                current = None
+    if current is not None:
+        current.is_open = True
 
 
-def _note(attempt: _Attempt, one: Act) -> None:
-    """What a line of the candidate tells about its attempt."""
-    if one.does is Does.COUNT and one.votes is not None:
-        attempt.refusals.pop(one.other or "", None)
-        attempt.votes = one.votes
-    elif one.does is Does.COUNT and attempt.votes is not None and not one.its:
-        attempt.granted.add(one.other)
-        attempt.refusals.pop(one.other or "", None)
+def _note(attempt: _Attempt, act: Act) -> None:
+    if act.does is Does.COUNT and act.votes is not None:
+        attempt.refusals.pop(act.other or "", None)
+        attempt.votes = act.votes
+    elif act.does is Does.COUNT and attempt.votes is not None and not act.its:
+        attempt.granted.add(act.other)
+        attempt.refusals.pop(act.other or "", None)
         attempt.votes = len(attempt.granted)
-    elif one.does is Does.HEAR:
-        attempt.refusals.pop(one.other or "", None)
-    elif one.does is Does.MISS and one.other is not None:
-        attempt.refusals[one.other] = one.why
-    elif one.does is Does.FAIL:
-        attempt.reasons.append(one.why)
-        attempt.votes = attempt.votes if one.votes is None else one.votes
-    elif one.does is Does.QUIT:
-        when = one.line.clock[:12] or f"{one.line.file}:{one.line.number}"
-        attempt.end = f"the last attempt ended at {when}, when {one.why}"
-        if attempt.refusals.get(one.other or "") == SILENT:
-            del attempt.refusals[one.other or ""]
-    elif one.does is Does.WIN:
-        attempt.has_won = not one.is_trial
-    if one.does in (Does.MISS, Does.FAIL, Does.WIN):
-        attempt.voters, attempt.needed = max(attempt.voters, one.voters), max(attempt.needed, one.needed)
+    elif act.does is Does.HEAR:
+        attempt.refusals.pop(act.other or "", None)
+    elif act.does is Does.MISS and act.other is not None:
+        attempt.refusals[act.other] = act.why
+    elif act.does is Does.FAIL:
+        attempt.reasons.append(act.why)
+        attempt.votes = attempt.votes if act.votes is None else act.votes
+    elif act.does is Does.QUIT:
+        when = act.line.clock[:12] or f"{act.line.file}:{act.line.number}"
+        attempt.end = f"the last attempt ended at {when}, when {act.why}"
+        if attempt.refusals.get(act.other or "") == SILENT:
+            del attempt.refusals[act.other or ""]
+    elif act.does is Does.WIN:
+        attempt.has_won = not act.is_trial
+    if act.does in (Does.MISS, Does.FAIL, Does.WIN):
+        attempt.voters, attempt.needed = max(attempt.voters, act.voters), max(attempt.needed, act.needed)
 
 
 def _add_voters(evidence: Evidence, attempts: dict[str, list[_Attempt]]) -> None:
-    """What voters say: why they refuse, and that members stand whose own logs do not tell so."""
-    told = {node for node, acts in evidence.acts.items() if any(one.does is Does.STAND for one in acts)}
+    """Add evidence from voters' logs: reasons for refusals, and candidacies missing from the candidate's log."""
+    logged_candidates = {node for node, acts in evidence.acts.items() if any(act.does is Does.STAND for act in acts)}
     index: dict[tuple[str, int | None], list[_Attempt]] = {}
-    for node, own in attempts.items():
-        for attempt in own:
+    for node, node_attempts in attempts.items():
+        for attempt in node_attempts:
             for term in {None, attempt.term} if attempt.stood else ():
                 index.setdefault((node, term), []).append(attempt)
     votes = [
-        (node, one.other, one)
+        (node, act.other, act)
         for node, acts in evidence.acts.items()
-        for one in acts
-        if one.does in (Does.VOTE, Does.REFUSE) and one.other not in (None, node) and one.other
+        for act in acts
+        if act.does in (Does.VOTE, Does.REFUSE) and act.other not in (None, node) and act.other
     ]
-    for node, candidate, one in sorted(votes, key=lambda one: one[2].line.time):
-        if one.does is Does.VOTE and one.term is None:
+    for node, candidate, act in sorted(votes, key=lambda act: act[2].line.time):
+        if act.does is Does.VOTE and act.term is None:
             continue
-        known = index.setdefault((candidate, one.term), [])
-        is_again = bool(known) and (node, one.is_trial) in known[-1].spoke
-        if candidate not in told and (not known or is_again):
-            known.append(_Attempt(candidate, one.line, one.term))
-            attempts.setdefault(candidate, []).append(known[-1])
-        if known:
-            place = bisect_right(known, one.line.time + LATE, key=lambda attempt: attempt.line.time)
-            attempt = known[max(place - 1, 0) if candidate in told else -1]
-            attempt.spoke.add((node, one.is_trial))
-            if one.does is Does.REFUSE:
-                attempt.refusals[node] = f"refused ({one.why})"
-            elif candidate not in told:
+        in_term = index.setdefault((candidate, act.term), [])
+        is_repeat = bool(in_term) and (node, act.is_trial) in in_term[-1].spoke
+        if candidate not in logged_candidates and (not in_term or is_repeat):
+            in_term.append(_Attempt(candidate, act.line, act.term))
+            attempts.setdefault(candidate, []).append(in_term[-1])
+        if in_term:
+            position = bisect_right(in_term, act.line.time + LATE, key=lambda attempt: attempt.line.time)
+            attempt = in_term[max(position - 1, 0) if candidate in logged_candidates else -1]
+            attempt.spoke.add((node, act.is_trial))
+            if act.does is Does.REFUSE:
+                attempt.refusals[node] = f"refused ({act.why})"
+            elif candidate not in logged_candidates:
                 attempt.refusals[node] = "voted for it"
             elif attempt.refusals.get(node) == SILENT:
                 attempt.refusals[node] = "voted for it (not counted)"
@@ -183,20 +181,20 @@ def _add_voters(evidence: Evidence, attempts: dict[str, list[_Attempt]]) -> None
 
 def _failure(attempts: Sequence[_Attempt]) -> Failure:
     reasons = [*(reason for attempt in attempts for reason in attempt.reasons), attempts[-1].end]
-    terms = [one.term for one in attempts if one.term is not None]
+    terms = [attempt.term for attempt in attempts if attempt.term is not None]
     refusals: dict[str, str] = {}
-    for member, reason in (pair for one in attempts for pair in one.refusals.items()):
+    for member, reason in (pair for attempt in attempts for pair in attempt.refusals.items()):
         if refusals.get(member, SILENT) == SILENT or reason.startswith("refused ("):
             refusals[member] = reason
     return Failure(
         attempts[0].candidate,
-        sum(one.stood for one in attempts),
+        sum(attempt.stood for attempt in attempts),
         (min(terms), max(terms)) if terms else (),
         attempts[0].line,
         attempts[-1].line,
-        max((one.votes for one in attempts if one.votes is not None), default=None),
-        max(one.voters for one in attempts),
-        max(one.needed for one in attempts),
+        max((attempt.votes for attempt in attempts if attempt.votes is not None), default=None),
+        max(attempt.voters for attempt in attempts),
+        max(attempt.needed for attempt in attempts),
         refusals,
         tuple(dict.fromkeys(filter(None, reasons))),
     )

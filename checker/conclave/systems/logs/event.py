@@ -1,4 +1,4 @@
-"""What the log of a node says about one atomic step, whatever format it was written in."""
+"""Events: the atomic steps of a node as its log records them, independent of the log format."""
 
 from __future__ import annotations
 
@@ -12,16 +12,19 @@ from typing import Any
 from conclave.systems.logs.acts import Evidence
 
 UNTOLD: Any = object()
-"""The log does not say whether the step took a message."""
+"""Marks that the log does not say which message, if any, a step received or sent."""
 
 
 @dataclass(frozen=True)
 class Line:
-    """A line of a log; numbers count from 1.
+    """A line of a log, numbered from 1.
 
-    message: what the program said, without what wraps the line. time: in seconds; 0 if the line tells none. clock: the
-    time of day as the line has it. origin: the container, pod or host that the line names. fields: those of a
-    structured log. broken: whether the line holds an object that cannot be read.
+    message: the program's own text, without wrappers.
+    time: seconds; 0 if the line has no timestamp.
+    clock: the time of day as written.
+    origin: the container, pod or host that the line names.
+    fields: the fields of a structured log.
+    is_malformed: whether the line contains an object that cannot be parsed.
     """
 
     file: str
@@ -37,15 +40,17 @@ class Line:
 
 @dataclass
 class Event:
-    """A step of a node, as its log tells it. All but ``node`` may be left out.
+    """A step of a node as its log records it. Only ``node`` is required; nodes have their names from the logs.
 
-    node, sender: as logs call them. step: a rule of the model; ``SEEN`` or ``HEARD`` for lines about none. message:
-    what the step took, or some fields of it; None for a step that takes none. sent: what it sent, or some fields of it.
-    had, has: variables of the node, or predicates of the model, before and after the step. given: variables that
-    changed before the step, by what the model leaves out, or that no earlier line tells. under: parameters of the model
-    that are others for this node. unlogged: whether the message may have been sent though no line tells so: by a member
-    whose log is missing, or begins later. time: which of two steps to try first. is_glued: it is only taken together
-    with the next event of its node. is_inferred: it left no line; ``lines`` are those from which it follows.
+    step: a rule of the model, or ``SEEN`` or ``HEARD``.
+    message: the message received, or None. Here and in ``sent``, fields may be omitted.
+    had: values of the node's variables, or of predicates, before the step; ``has`` holds those after it.
+    given: variables to set before the step, since unmodeled behavior changed them or no earlier line shows them.
+    time: decides which of two steps is tried first.
+    overrides: model parameters that differ for this node.
+    unlogged: whether the sender's log may lack the message, because that log is missing or begins later.
+    is_inferred: whether the step left no line, and follows from ``lines``.
+    is_glued: whether the step is only taken together with the node's next event.
     """
 
     node: Any
@@ -65,34 +70,32 @@ class Event:
 
 
 SEEN = "seen"
-"""The step of an event that is none: its lines only show the state."""
+"""Pseudo-step for lines that only show the state."""
 
 HEARD = "heard"
-"""The same for a message that has come, and that the node deals with later, or never."""
+"""Pseudo-step for the arrival of a message that the node handles later or never."""
 
 
-def add(told: dict[str, Any], name: str, value: Any) -> None:
-    """Note what a line says. Two lines of one step that contradict each other are what no model has."""
-    known = told.setdefault(name, value)
-    if isinstance(known, dict) and isinstance(value, dict):
-        told[name] = dict(known)
-        for part, one in value.items():
-            add(told[name], part, one)
-    elif known != value:
-        told[name] = f"both {known} and {value}"
+def add(values: dict[str, Any], name: str, value: Any) -> None:
+    """Record a logged value. Conflicting values within one step become a string that no model can match."""
+    existing = values.setdefault(name, value)
+    if isinstance(existing, dict) and isinstance(value, dict):
+        values[name] = dict(existing)
+        for part, item in value.items():
+            add(values[name], part, item)
+    elif existing != value:
+        values[name] = f"both {existing} and {value}"
 
 
 RESTARTED = "was restarted"
-"""Why a node leads no more that has died before, and said nothing of that."""
+"""Reason for the end of a leadership if the leader crashed without logging anything."""
 
 
 PERHAPS_AGAIN = "perhaps again"
-"""Why a node starts whose log does not tell whether it has run before."""
+"""Reason for a start if the log does not show whether the node ran before."""
 
 
 class What(Enum):
-    """What an operator wants to know of an election."""
-
     STARTS = "starts"
     SEEKS = "begins an election"
     GIVES_UP = "follows again"
@@ -102,10 +105,10 @@ class What(Enum):
 
 @dataclass(frozen=True)
 class Fact:
-    """A fact for the table of leaders. term: 0 if the system has none.
+    """A fact for the table of leaders. ``term`` is 0 if the system has no terms.
 
-    why: in words, as far as the line tells. Of ``ENDS``, what the node did, such as "lost its majority"; of ``SEEKS``,
-    a sentence such as "c handed over", or nothing for a time-out.
+    ``why`` is the logged reason: for ``ENDS`` a predicate such as "lost its majority"; for ``SEEKS`` a sentence such as
+    "c handed over", or empty for a timeout.
     """
 
     what: What
@@ -119,14 +122,14 @@ class Fact:
 
 @dataclass(frozen=True)
 class Logs:
-    """The logs of a system: for each node, by the name that they call it, its steps in order.
+    """The parsed logs of a system: the events of each node in order, by its name in the logs.
 
-    parameters: those of the model that can be told from the logs. complete: whether every step leaves a line or is
-    inferred, so that none has to be guessed.
-
-    facts: who led when. missing: members without a log. unread: lines that look like ones about elections, and cannot
-    be read. about: how many lines are about elections, of ``total``. hint: why the logs do not tell enough, and what to
-    do. format: what the format of the logs is called.
+    parameters: the model parameters that the logs determine.
+    complete: whether every step is logged or inferred, so that no hidden steps must be guessed.
+    missing: members without a log.
+    unread: lines that seem to concern elections but cannot be parsed.
+    relevant: the number of lines that concern elections, out of ``total``.
+    hint: why the logs are insufficient, and the remedy.
     """
 
     nodes: Mapping[Any, list[Event]]
@@ -140,35 +143,34 @@ class Logs:
     hint: str = ""
     format: str = ""
     ends: Mapping[Any, float] = field(default_factory=dict)
-    """When the log of each node ends."""
+    """Time of the last line of each node's log."""
     untold: tuple[str, ...] = ()
-    """Members that the logs speak of, and of which nobody knows which log is theirs: that log says nothing."""
+    """Members that the logs mention, but whose own log contains nothing that identifies it."""
     begins: Mapping[Any, float] = field(default_factory=dict)
-    """When it begins."""
+    """Time of the first line of each node's log."""
     down: tuple[str, ...] = ()
     """Members without a log from which no message has arrived: they may have been down all the time."""
     evidence: Evidence | None = None
-    """What the lines say, for the rules of the protocol; None for a system's own steps."""
+    """The input of the protocol rules; None for logs in the ``steps`` format."""
     model: str = ""
     """The shipped model of the system."""
     notes: tuple[str, ...] = ()
-    """What was left out, or read in a special way."""
     needs_order: bool = False
     """Whether the steps of the shipped model depend on the state of other nodes, so that wrong clocks matter."""
     term: str = "term"
-    """What the terms of ``facts`` are called."""
+    """The system's word for a term."""
     older: Mapping[Line, str] = field(default_factory=dict)
-    """The ``unread`` lines that are intact, each with the version whose wording it has."""
+    """The ``unread`` lines that are in the wording of an older version, with that version."""
     is_size_unknown: bool = False
     """Whether the logs have one member, and nothing shows that the cluster has no others."""
 
     @cached_property
     def joined(self) -> dict[Any, Line]:
-        """The members that already ran when their logs began, with the first line that tells something of each.
+        """The members that were running before their logs began, each with its first relevant line.
 
-        Empty for formats that tell no starts.
+        Empty for formats that do not log starts.
         """
-        starts = {one.node: one.line.time for one in reversed(self.facts) if one.what is What.STARTS}
+        starts = {fact.node: fact.line.time for fact in reversed(self.facts) if fact.what is What.STARTS}
         return {
             node: steps[0].lines[0]
             for node, steps in self.nodes.items()

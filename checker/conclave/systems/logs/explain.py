@@ -1,7 +1,7 @@
-"""Is there a run of a model that does what logs say? The answer is the run, or the lines that nothing explains.
+"""Trace validation: finds a run of a model that matches the logs, or the lines that no run explains.
 
-If a shipped model has no such run, the gap may be in the model or in the reader. So a system is accused only of a
-broken rule (``rules.py``). With one's own steps or one's own model, a line that nothing explains is the accusation.
+If a shipped model has no such run, the model or the parser may be incomplete. The system is therefore blamed only if it
+breaks a rule of ``rules.py``. With the user's own steps or model, an unexplained line is a violation.
 """
 
 from __future__ import annotations
@@ -37,25 +37,23 @@ from conclave.systems.logs.told_steps import Stuck, ToldSteps
 from conclave.systems.logs.unseen import Move
 
 RARE = ("duplicates", "partitions", "broken_links", "cut_links", "pauses", "hangs", "drift")
-"""Faults that are not looked for unless somebody says so: in logs, wrong suspicions and lost messages look alike."""
+"""Faults that are off by default: logs cannot distinguish them from wrong suspicions and lost messages."""
 
 MOST_TRIED = 30_000
-"""So many steps are tried without getting any farther, before a search gives up."""
+"""Number of steps that a search tries without progress before it gives up."""
 
 FEW_TRIED = 500
-"""The same if the search cannot change the exit status, or if a more thorough one follows."""
+"""The budget if the search cannot change the exit status, or if a more thorough search follows."""
 
 MANY = 100
-"""If there are more events, the cheapest order is tried first."""
+"""With more events than this, the cheapest search order is tried first."""
 
 MOST_STARTS = 1_000
-"""So many initial states are looked at."""
 
 APART, MOST_SHIFTED = (0.5, 1, 2, 5, 10, 20, 50), 500
-"""By so many seconds, the clock of one node may be ahead or behind; tried if there are at most so many steps."""
+"""Offsets in seconds to try for the clock of one node, and the largest log for which they are tried."""
 
 MOST_NAMED, LONGEST = 5, 100
-"""So many lines that cannot be read are shown, each with so many characters."""
 
 UNEXPLAINED = (
     "the model does not explain the line {place}, but no rule of the protocol is broken. Lines may be missing (try "
@@ -75,11 +73,13 @@ ANEW = "the cluster starts with empty or restored storage at {place}: give the l
 
 @dataclass(frozen=True)
 class Explanation:
-    """The run that explains most of some logs, and the events at which it ends; all is explained if there are none.
+    """The run that explains the longest prefix of the logs.
 
-    told: for each step of the run the event that tells of it; None for one that left no line. is_complete: whether no
-    other way is left to be tried. missing: where steps should have left lines, in words. doubts: why nothing can be
-    said for sure, each with the remedy. breaches: the rules of the protocol that are broken.
+    events: the event of each step of the run; None for a hidden step.
+    stuck: the events that cannot follow; empty if the logs are fully explained.
+    is_complete: whether the search was exhaustive.
+    missing: descriptions of the places where a step should have left a line.
+    doubts: reasons why the result is inconclusive, each with a remedy.
     """
 
     trace: Trace
@@ -93,43 +93,39 @@ class Explanation:
 
     @property
     def is_explained(self) -> bool:
-        """Whether the logs are a run of the model, as far as they can be read."""
+        """Whether the readable part of the logs is a run of the model."""
         return not self.stuck and not self.breaches
 
     steps: int = 0
-    """How many there are. Of long logs, the steps themselves are not kept."""
+    """Length of the run. For long logs, ``trace`` does not keep the steps."""
     tried: int = 0
-    """How many steps were tried to find them."""
     breaches: tuple[Breach, ...] = ()
 
     @property
     def unseen(self) -> int:
-        """How many steps left no line."""
         return self.told.count(None) - len(self.missing)
 
     @cached_property
     def leads(self) -> list[Lead]:
-        """Who led when."""
         if self.logs.evidence is None:
             return leads(list(told_by(self.trace, self.told, self.names)))
         facts = [*self.logs.facts, *hearsay(self.logs.evidence, self.logs.facts)]
-        found = leads([*implied(self.logs.evidence, facts), *facts])
+        periods = leads([*implied(self.logs.evidence, facts), *facts])
         if not self.logs.missing:
-            return found
+            return periods
         # A member without a log may have led in a term that is left out.
         return [
-            one if one.term <= before + 1 or one.why == HEARSAY or one.is_implied else replace(one, gap=None, why="")
-            for before, one in zip([1, *(one.term for one in found)], found, strict=False)
+            lead if lead.term <= prev + 1 or lead.why == HEARSAY or lead.is_implied else replace(lead, gap=None, why="")
+            for prev, lead in zip([1, *(lead.term for lead in periods)], periods, strict=False)
         ]
 
     @cached_property
     def failures(self) -> list[Failure]:
-        """The elections that failed."""
         return failures(self.logs.evidence) if self.logs.evidence else []
 
 
 def parameters_for(model: type[Model], logs: Logs, chosen: Mapping[str, Any]) -> dict[str, Any]:
-    """What logs leave open may have gone wrong any number of times; how many nodes there are can be seen."""
+    """Choose model parameters: ``n`` from the logs, and unlimited faults unless the logs or ``chosen`` set them."""
     unknown = [name for name in logs.parameters if name not in model.declared_parameters]
     if unknown:
         file = next((event.lines[0].file for log in logs.nodes.values() for event in log if event.lines), "a log")
@@ -137,44 +133,41 @@ def parameters_for(model: type[Model], logs: Logs, chosen: Mapping[str, Any]) ->
             f"these are logs of another system: {file} is one of {logs.format}, and {model.__name__} has no parameter "
             f"{unknown[0]}. Leave out the logs of other programs, or name another model"
         )
-    open_ = {name: UNLIMITED for name, one in model.declared_parameters.items() if one.unlimited}
-    open_ |= {name: 0 for name in RARE if name in open_}
+    faults = {name: UNLIMITED for name, param in model.declared_parameters.items() if param.unlimited}
+    faults |= {name: 0 for name in RARE if name in faults}
     nodes = {"n": len(logs.nodes)} if "n" in model.declared_parameters else {}
-    if "losses" in open_ and not takes_notice(model(**nodes), "losses", UNLIMITED):
-        del open_["losses"]
-    return open_ | nodes | dict(logs.parameters) | dict(chosen)
+    if "losses" in faults and not takes_notice(model(**nodes), "losses", UNLIMITED):
+        del faults["losses"]
+    return faults | nodes | dict(logs.parameters) | dict(chosen)
 
 
 def explain(model: Model, logs: Logs, missing: int = 0) -> Explanation:
-    """Look for a run of the model that does what the logs say, but for the lines of as few steps as possible.
-
-    missing: at most so many of them may be missing.
-    """
-    of = node_type(model)
-    if of is None or of.size != len(logs.nodes):
-        many = "no nodes" if of is None else f"{of.size} nodes"
-        raise UsageError(f"there are logs of {len(logs.nodes)} nodes, and the model has {many}")
-    told = ToldSteps(_with_real_numbers(model, logs), Names(of, _names(logs, list(of))))
+    """Search for a run that matches the logs, with as few missing steps as possible and at most ``missing``."""
+    id_type = node_type(model)
+    if id_type is None or id_type.size != len(logs.nodes):
+        actual = "no nodes" if id_type is None else f"{id_type.size} nodes"
+        raise UsageError(f"there are logs of {len(logs.nodes)} nodes, and the model has {actual}")
+    matcher = ToldSteps(_with_real_numbers(model, logs), Names(id_type, _names(logs, list(id_type))))
     events = list(logs.nodes.values())
     for log in events:
         for event in log:
-            check_event(told.model, told.names, event)
+            check_event(matcher.model, matcher.names, event)
     is_shipped = type(model).__module__ == f"conclave.models.{logs.model}"
-    broken: list[Breach] = []
+    violations: list[Breach] = []
     if is_shipped and (evidence := logs.evidence) is not None:
-        if anew := founded_anew(evidence):
-            logs = replace(logs, hint=ANEW.format(place=f"{anew.file}:{anew.number}"))
+        if reset := founded_anew(evidence):
+            logs = replace(logs, hint=ANEW.format(place=f"{reset.file}:{reset.number}"))
         elif evidence.is_one_cluster:
             quorum = model.parameters["quorum"] if logs.model == "raft" else 0
-            broken = breaches(evidence, not logs.unread and not missing, quorum)
-    is_decided = bool(broken or logs.missing or logs.hint or logs.is_size_unknown)
-    most = FEW_TRIED if is_decided else MOST_TRIED
+            violations = breaches(evidence, not logs.unread and not missing, quorum)
+    is_decided = bool(violations or logs.missing or logs.hint or logs.is_size_unknown)
+    budget = FEW_TRIED if is_decided else MOST_TRIED
     best: tuple[Search, Point, State] | None = None
     is_complete = True
     orders = [Order.BY_TIME] if logs.complete else list(Order)[0 if sum(map(len, events)) > MANY else 1 :]
-    starts = islice(model.initial_states(), 1) if logs.complete else _starts(told, model, events)
+    starts = islice(model.initial_states(), 1) if logs.complete else _starts(matcher, model, events)
     for allowed, order, initial in product(range(missing + 1), orders, starts):
-        search = Search(told, logs, FEW_TRIED if order is Order.PLAIN else most, order, allowed)
+        search = Search(matcher, logs, FEW_TRIED if order is Order.PLAIN else budget, order, allowed)
         point = search.explain(initial)
         is_complete = is_complete and (search.is_complete or order is not orders[-1])
         if best is None or point.done > best[1].done:
@@ -183,18 +176,18 @@ def explain(model: Model, logs: Logs, missing: int = 0) -> Explanation:
             break
     may_be_clocks = logs.complete and not is_decided and (logs.needs_order or not is_shipped)
     if best is not None and may_be_clocks and not best[0].is_end(best[1]):
-        best = next(_with_other_clocks(told, logs, best[2], missing), best)
+        best = next(_with_other_clocks(matcher, logs, best[2], missing), best)
     if best is None:
         raise UsageError("no initial state of the model fits what the first lines say")
-    found = _told(told, *best, logs, is_complete)
-    if broken:
-        return replace(found, breaches=tuple(broken), doubts=())
-    if is_shipped and found.stuck and not found.doubts:
-        line = found.stuck[0].event.lines[0]
-        return replace(found, doubts=(UNEXPLAINED.format(place=f"{line.file}:{line.number}"),))
-    if not found.stuck and not found.doubts:
-        return replace(found, doubts=tuple(islice(_unfounded(found), 1)))
-    return found
+    explanation = _told(matcher, *best, logs, is_complete)
+    if violations:
+        return replace(explanation, breaches=tuple(violations), doubts=())
+    if is_shipped and explanation.stuck and not explanation.doubts:
+        line = explanation.stuck[0].event.lines[0]
+        return replace(explanation, doubts=(UNEXPLAINED.format(place=f"{line.file}:{line.number}"),))
+    if not explanation.stuck and not explanation.doubts:
+        return replace(explanation, doubts=tuple(islice(_unfounded(explanation), 1)))
+    return explanation
 
 
 def _unfounded(explanation: Explanation) -> Iterator[str]:
@@ -208,110 +201,110 @@ def _unfounded(explanation: Explanation) -> Iterator[str]:
 
 
 def _with_real_numbers(model: Model, logs: Logs) -> Model:
-    """The model with counters that go as far as the numbers in the logs, and as their steps can count on."""
+    """Return the model with counters large enough for the logged numbers plus one increment per event."""
     events = [event for log in logs.nodes.values() for event in log]
-    told = (n for one in events for n in _numbers([one.had, one.has, one.given, one.message]))
+    numbers = (n for event in events for n in _numbers([event.had, event.has, event.given, event.message]))
     try:
-        return that_counts_on(model, max(max(told, default=0) + len(events), ENDLESS))
-    except ModelMistake:  # its messages have no room for such numbers, which then are no counters
+        return that_counts_on(model, max(max(numbers, default=0) + len(events), ENDLESS))
+    except ModelMistake:  # such numbers do not fit into its messages, so they are not counters
         return that_counts_on(model)
 
 
 def _with_other_clocks(
-    told: ToldSteps, logs: Logs, initial: State, missing: int
+    matcher: ToldSteps, logs: Logs, initial: State, missing: int
 ) -> Iterator[tuple[Search, Point, State]]:
-    """Explanations in other orders than that of the times, which clocks that are apart have confused."""
-    few = sum(map(len, logs.nodes.values())) <= MOST_SHIFTED
-    shifts = [{k: by * sign} for by in APART for k in range(len(logs.nodes)) for sign in (1, -1)] if few else []
-    by_ends = [{k: times.get(name, 0) for k, name in enumerate(logs.nodes)} for times in (logs.begins, logs.ends)]
-    end = told.tried + MOST_TRIED
-    for ahead in [*by_ends, {}, *shifts]:
-        if told.tried > end:
+    """Yield complete explanations under other event orders, in case the clocks of the nodes are skewed."""
+    small = sum(map(len, logs.nodes.values())) <= MOST_SHIFTED
+    shifts = [{k: dt * sign} for dt in APART for k in range(len(logs.nodes)) for sign in (1, -1)] if small else []
+    alignments = [{k: times.get(name, 0) for k, name in enumerate(logs.nodes)} for times in (logs.begins, logs.ends)]
+    limit = matcher.tried + MOST_TRIED
+    for offsets in [*alignments, {}, *shifts]:
+        if matcher.tried > limit:
             return
-        search = Search(told, logs, MOST_TRIED // 10, Order.BY_TIME if ahead else Order.ALL, missing)
-        search.ahead = ahead
+        search = Search(matcher, logs, MOST_TRIED // 10, Order.BY_TIME if offsets else Order.ALL, missing)
+        search.ahead = offsets
         point = search.explain(initial)
         if search.is_end(point):
             yield search, point, initial
 
 
 def _names(logs: Logs, nodes: list[Any]) -> dict[Any, Any]:
-    """The nodes by the names in the logs: by their own, where they are the same, else in the order of the logs."""
-    own = {
+    """Map the names in the logs to nodes: by name if all match, otherwise by position."""
+    by_name = {
         name: next((node for node in nodes if name in (node, getattr(node, "name", None))), None) for name in logs.nodes
     }
-    return own if None not in own.values() else dict(zip(logs.nodes, nodes, strict=True))
+    return by_name if None not in by_name.values() else dict(zip(logs.nodes, nodes, strict=True))
 
 
-def _starts(told: ToldSteps, model: Model, logs: list[list[Event]]) -> Iterator[State]:
-    """The initial states that fit the first lines, with endless numbers beginning where those of the logs do.
+def _starts(matcher: ToldSteps, model: Model, logs: list[list[Event]]) -> Iterator[State]:
+    """Yield the initial states that match the first events, with counters shifted to the logged values.
 
-    Variables that the logs give may start with anything.
+    Variables that an event sets through ``given`` may start with any value.
     """
     firsts = [log[0] for log in logs if log]
     numbers = {n - less for event in firsts for n in _numbers([event.had, event.has, event.message]) for less in (0, 1)}
     lowest = sorted({0, *(n for n in numbers if n >= 0)}) if model.counting else [0]
     given = {name for log in logs for event in log for name in event.given}
-    known = set()
+    seen = set()
     for initial in islice(model.initial_states(), MOST_STARTS):
         kept = tuple(value for name, value in zip(model.variables, initial, strict=True) if name not in given)
-        if kept in known:
+        if kept in seen:
             continue
-        known.add(kept)
-        for by in lowest:
-            state = _raised(told.model, initial, by)
-            if not any(told.differences(told.given(state, event), event, event.had) for event in firsts):
+        seen.add(kept)
+        for offset in lowest:
+            state = _raised(matcher.model, initial, offset)
+            if not any(matcher.differences(matcher.given(state, event), event, event.had) for event in firsts):
                 yield state
 
 
-def _raised(model: Model, state: State, by: int) -> State:
-    """The state with larger endless numbers."""
+def _raised(model: Model, state: State, offset: int) -> State:
 
-    def raised(_: CounterType, number: int) -> int:
-        return number + by
+    def shift(_: CounterType, number: int) -> int:
+        return number + offset
 
-    return tuple(moved(of, value, raised) for of, value in zip(model.variables.values(), state, strict=True))
-
-
-def _numbers(told: Any) -> Iterator[int]:
-    if isinstance(told, int) and not isinstance(told, bool):
-        yield told
-    elif isinstance(told, dict | list):
-        for one in told.values() if isinstance(told, dict) else told:
-            yield from _numbers(one)
+    return tuple(moved(typ, value, shift) for typ, value in zip(model.variables.values(), state, strict=True))
 
 
-def _told(told: ToldSteps, search: Search, point: Point, initial: State, logs: Logs, is_complete: bool) -> Explanation:
+def _numbers(value: Any) -> Iterator[int]:
+    if isinstance(value, int) and not isinstance(value, bool):
+        yield value
+    elif isinstance(value, dict | list):
+        for item in value.values() if isinstance(value, dict) else value:
+            yield from _numbers(item)
+
+
+def _told(
+    matcher: ToldSteps, search: Search, point: Point, initial: State, logs: Logs, is_complete: bool
+) -> Explanation:
     moves = point.moves if search.is_short else []
     if logs.complete:
         moves = with_messages(search.said, moves)
     steps = [
-        trace_step(told.model, told.rules[move.outcome.step.rule], number, move.before, move.outcome)
+        trace_step(matcher.model, matcher.rules[move.outcome.step.rule], number, move.before, move.outcome)
         for number, move in enumerate(moves, start=1)
     ]
     search.recall(point)
-    stuck = [search.stuck(point, *one) for one in search.pending(point)]
-    stuck.sort(key=lambda one: one.obstacle.waits)
+    stuck = [search.stuck(point, *pending) for pending in search.pending(point)]
+    stuck.sort(key=lambda blocked: blocked.obstacle.waits)
     return Explanation(
-        Trace(told.model, initial, tuple(steps)),
+        Trace(matcher.model, initial, tuple(steps)),
         tuple(None if move.event and move.event.is_inferred else move.event for move in moves),
-        told.names,
+        matcher.names,
         tuple(stuck),
         is_complete,
-        tuple(_gaps(told, moves)),
+        tuple(_gaps(matcher, moves)),
         logs,
         tuple(doubts(logs, stuck, is_complete)),
         len(moves) if search.is_short else point.done,
-        told.tried,
+        matcher.tried,
     )
 
 
-def _gaps(told: ToldSteps, moves: list[Move]) -> Iterator[str]:
-    """After which line of which log each missing step belongs."""
+def _gaps(matcher: ToldSteps, moves: list[Move]) -> Iterator[str]:
     for k, move in enumerate(moves):
         if move.is_missing:
-            name = told.names.told(told.actor(move.outcome.step))
-            lines = [line for one in moves[:k] if one.event and str(one.event.node) == name for line in one.event.lines]
+            name = matcher.names.told(matcher.actor(move.outcome.step))
+            lines = [line for m in moves[:k] if m.event and str(m.event.node) == name for line in m.event.lines]
             yield (
                 f"{lines[-1].file} after line {lines[-1].number}"
                 if lines
@@ -320,7 +313,7 @@ def _gaps(told: ToldSteps, moves: list[Move]) -> Iterator[str]:
 
 
 def doubts(logs: Logs, stuck: Sequence[Stuck], is_complete: bool) -> Iterator[str]:
-    """Why nothing can be said for sure, each reason with the remedy. Logs contradict a model only if there are none."""
+    """Yield the reasons why the result is inconclusive. Logs contradict a model only if there are none."""
     by_version: dict[str, list[Line]] = {}
     for line in logs.unread:
         by_version.setdefault(logs.older.get(line, ""), []).append(line)
@@ -337,8 +330,8 @@ def doubts(logs: Logs, stuck: Sequence[Stuck], is_complete: bool) -> Iterator[st
     if logs.missing:
         yield f"there is no log of {listed(logs.missing)}: add {'it' if len(logs.missing) == 1 else 'them'}"
     if logs.untold and stuck:
-        them = "its log" if len(logs.untold) == 1 else "their logs"
-        yield f"no log tells anything of {listed(logs.untold)}: add {them}"
+        pronoun = "its log" if len(logs.untold) == 1 else "their logs"
+        yield f"no log tells anything of {listed(logs.untold)}: add {pronoun}"
     if logs.hint:
         yield logs.hint
     if hidden := hidden_by_ends(logs, stuck):

@@ -1,7 +1,4 @@
-"""Whether a value of a model is what a log says, and whether logs speak of what the model has.
-
-Logs know nodes and members of enums by name.
-"""
+"""Matches logged values against values of a model. Logs refer to nodes and enum members by name."""
 
 from __future__ import annotations
 
@@ -19,84 +16,79 @@ from conclave.systems.logs.event import HEARD, SEEN, Event
 
 @dataclass(frozen=True)
 class Names:
-    """The nodes of a model by the names that logs call them."""
+    """Maps the names in the logs to the nodes of a model."""
 
     type: Type
     nodes: Mapping[Any, Plain]
 
     def told(self, node: Plain) -> str:
-        """What logs call a node."""
-        return next((str(name) for name, one in self.nodes.items() if one == node), str(node))
+        return next((str(name) for name, candidate in self.nodes.items() if candidate == node), str(node))
 
-    def plain(self, of: Any, told: Any) -> Plain:
-        """The value of type ``of`` that a log tells; what it leaves out of a record has its first value.
+    def plain(self, typ: Any, logged: Any) -> Plain:
+        """Convert a logged value to ``value_type``, or raise ``ValueError``. Omitted parts get their first value."""
+        if isinstance(typ, types.OptionalType):
+            return None if logged is None else self.plain(typ.of, logged)
+        if isinstance(typ, types.RecordType) and isinstance(logged, Mapping):
+            return tuple(self.plain(part, logged[name]) if name in logged else part.first for name, part in typ.fields)
+        if isinstance(typ, types.MapType) and isinstance(logged, Mapping):
+            values = {self.plain(typ.domain, name): self.plain(typ.of, value) for name, value in logged.items()}
+            return tuple(values.get(key, typ.of.first) for key in typ.keys)
+        if isinstance(typ, types.SetType) and isinstance(logged, list):
+            return frozenset(self.plain(typ.of, item) for item in logged)
+        plain = self.nodes[logged] if typ == self.type and logged in self.nodes else logged
+        if isinstance(typ, types.EnumType):
+            plain = next((member for member in typ.members if member.name == logged), logged)
+        if not typ.contains(plain):
+            raise ValueError(f"{logged} is no {typ}")
+        return plain
 
-        Raises ``ValueError`` if there is none.
-        """
-        if isinstance(of, types.OptionalType):
-            return None if told is None else self.plain(of.of, told)
-        if isinstance(of, types.RecordType) and isinstance(told, Mapping):
-            return tuple(self.plain(part, told[name]) if name in told else part.first for name, part in of.fields)
-        if isinstance(of, types.MapType) and isinstance(told, Mapping):
-            values = {self.plain(of.domain, name): self.plain(of.of, value) for name, value in told.items()}
-            return tuple(values.get(key, of.of.first) for key in of.keys)
-        if isinstance(of, types.SetType) and isinstance(told, list):
-            return frozenset(self.plain(of.of, one) for one in told)
-        found = self.nodes[told] if of == self.type and told in self.nodes else told
-        if isinstance(of, types.EnumType):
-            found = next((member for member in of.members if member.name == told), told)
-        if not of.contains(found):
-            raise ValueError(f"{told} is no {of}")
-        return found
-
-    def fits(self, of: Type, plain: Plain, told: Any) -> bool:
-        """Whether a value of type ``of`` is what a log says: some fields of a record, or some keys of a map, do."""
-        if isinstance(of, types.OptionalType):
-            return plain is told if plain is None or told is None else self.fits(of.of, plain, told)
-        if isinstance(of, types.RecordType) and isinstance(told, Mapping):
-            parts = {name: (part, value) for (name, part), value in zip(of.fields, plain, strict=True)}
-            return all(name in parts and self.fits(*parts[name], one) for name, one in told.items())
-        if isinstance(of, types.MapType) and isinstance(told, Mapping):
-            pairs = list(zip(of.keys, plain, strict=True))
+    def fits(self, typ: Type, plain: Plain, logged: Any) -> bool:
+        """Return whether ``plain`` matches a logged value, which may omit record fields and map keys."""
+        if isinstance(typ, types.OptionalType):
+            return plain is logged if plain is None or logged is None else self.fits(typ.of, plain, logged)
+        if isinstance(typ, types.RecordType) and isinstance(logged, Mapping):
+            parts = {name: (part, value) for (name, part), value in zip(typ.fields, plain, strict=True)}
+            return all(name in parts and self.fits(*parts[name], item) for name, item in logged.items())
+        if isinstance(typ, types.MapType) and isinstance(logged, Mapping):
+            pairs = list(zip(typ.keys, plain, strict=True))
             return all(
-                any(self.fits(of.domain, key, name) and self.fits(of.of, value, one) for key, value in pairs)
-                for name, one in told.items()
+                any(self.fits(typ.domain, key, name) and self.fits(typ.of, value, item) for key, value in pairs)
+                for name, item in logged.items()
             )
-        if isinstance(told, list) and not of.is_scalar:
-            return len(plain) == len(told) and self._pairs_up(of, list(plain), told)
-        return self._is(of, plain, told)
+        if isinstance(logged, list) and not typ.is_scalar:
+            return len(plain) == len(logged) and self._pairs_up(typ, list(plain), logged)
+        return self._is(typ, plain, logged)
 
-    def _pairs_up(self, of: Any, held: list[Plain], told: list[Any]) -> bool:
-        """Whether each told element is one of those that are held; in order, where there is one."""
-        if isinstance(of, types.FifoType | types.MapType):
-            return all(self.fits(of.of, value, one) for value, one in zip(held, told, strict=True))
-        for one in told:
-            place = next((k for k, value in enumerate(held) if self.fits(of.of, value, one)), None)
-            if place is None:
+    def _pairs_up(self, value_type: Any, elements: list[Plain], logged: list[Any]) -> bool:
+        """Return whether the logged elements pair up with ``elements``, in order if the type is ordered."""
+        if isinstance(value_type, types.FifoType | types.MapType):
+            return all(self.fits(value_type.of, value, item) for value, item in zip(elements, logged, strict=True))
+        for item in logged:
+            index = next((k for k, value in enumerate(elements) if self.fits(value_type.of, value, item)), None)
+            if index is None:
                 return False
-            del held[place]
+            del elements[index]
         return True
 
-    def _is(self, of: Type, plain: Plain, told: Any) -> bool:
-        if of == self.type and told in self.nodes:
-            return bool(plain == self.nodes[told])
+    def _is(self, value_type: Type, plain: Plain, logged: Any) -> bool:
+        if value_type == self.type and logged in self.nodes:
+            return bool(plain == self.nodes[logged])
         if isinstance(plain, Enum):
-            return bool(plain.name == told)
-        return bool(plain == told) or (isinstance(told, str) and str(plain) == told)  # keys of JSON are text
+            return bool(plain.name == logged)
+        return bool(plain == logged) or (isinstance(logged, str) and str(plain) == logged)  # JSON keys are strings
 
-    def is_answer(self, answer: Any, told: Any) -> bool:
-        """Whether a method of the model returns what a log says."""
-        if isinstance(answer, Enum):
-            return bool(answer.name == told)
-        is_name = isinstance(told, str) and told in self.nodes
-        return bool(answer == (self.nodes[told] if is_name else told))
+    def is_answer(self, result: Any, logged: Any) -> bool:
+        if isinstance(result, Enum):
+            return bool(result.name == logged)
+        is_name = isinstance(logged, str) and logged in self.nodes
+        return bool(result == (self.nodes[logged] if is_name else logged))
 
 
-# What is misspelled in a log is a mistake of use, not one of the system.
+# A misspelled name in a log is a usage error, not a violation by the system.
 
 
 def check_event(model: Model, names: Names, event: Event) -> None:
-    """Raise ``UsageError`` for an event that speaks of what the model does not have."""
+    """Raise ``UsageError`` if an event names something that the model does not have."""
     rules = [rule.name for rule in model.rules]
     if event.step not in (None, SEEN, HEARD) and event.step not in rules:
         raise _unknown(event, "step", event.step, rules)
@@ -109,15 +101,15 @@ def check_event(model: Model, names: Names, event: Event) -> None:
         if name not in variables and not _answers(model, name, names.nodes[event.node]):
             raise _unknown(event, "variable", name, variables)
     for name, value in event.given.items():
-        of: Any = model.variables.get(name)
-        if not isinstance(of, MapType) or of.domain != names.type:
+        value_type: Any = model.variables.get(name)
+        if not isinstance(value_type, MapType) or value_type.domain != names.type:
             raise _unknown(event, "variable of a node", name, variables)
         try:
-            names.plain(of.of, value)
+            names.plain(value_type.of, value)
         except ValueError:
-            raise _unknown(event, f"value for {name}", value, [str(of.of)]) from None
+            raise _unknown(event, f"value for {name}", value, [str(value_type.of)]) from None
     carried = [links.carries for links in model.networks.values()]
-    fields = {name for of in carried if isinstance(of, RecordType) for name in of.names}
+    fields = {name for value_type in carried if isinstance(value_type, RecordType) for name in value_type.names}
     for message in (event.message, event.sent):
         for name in message if isinstance(message, Mapping) else ():
             if name not in fields:
@@ -125,7 +117,6 @@ def check_event(model: Model, names: Names, event: Event) -> None:
 
 
 def _answers(model: Model, name: str, node: Any) -> bool:
-    """Whether a method of the model tells something about a node."""
     try:
         getattr(model, name)(node)
     except Exception:

@@ -1,16 +1,15 @@
-"""What a format of logs is.
+"""The interface of a log format.
 
-A format is a file in ``conclave/systems/logs/formats`` with a ``FORMAT``. It speaks of messages alone: what a program
-says, without times, prefixes, colors or JSON around it. To add one:
+A format is a module in ``conclave/systems/logs/formats`` that defines ``FORMAT``. It sees only the program's messages,
+without timestamps, prefixes, colors or JSON wrappers. A new format needs:
 
-1. ``PATTERNS``: a name and a regular expression for each message about elections. Named groups are what it tells. The
-   group ``me`` tells who writes, if the message does; ``members`` lists the groups that name members.
-2. ``words``: a few words, one of which is in each of these lines. All other lines are skipped at the speed of a search.
-3. ``looks``: what looks like a message about elections. If no pattern matches such a line, the line is named, and the
-   logs are never called right. ``NOTHING`` is the pattern of messages that tell nothing.
-4. ``read``: makes an ``Event`` of each step, from the ``Found`` lines of each member.
-   ``older`` recognizes the intact lines of versions that the format does not read.
-5. ``Logs.evidence``: the same lines as acts (``acts.py``), in a file of its own. Only these can accuse a system.
+1. ``PATTERNS``: a named regular expression for each message about elections. Its named groups become the entry's
+   fields. The group ``me`` names the writer; ``members`` lists all groups that name members.
+2. ``keywords``: a few strings, one of which occurs in each such line. Other lines are skipped unparsed.
+3. ``is_relevant``: recognizes lines that seem to concern elections. If no pattern matches such a line, it is reported,
+   and the logs are never accepted. The pattern ``IRRELEVANT`` matches the harmless ones.
+4. ``read``: turns the ``LogEntry`` list of each member into an ``Event`` for each step.
+5. ``Logs.evidence``: the same lines as acts (``acts.py``), in a separate module. Only acts can prove a violation.
 """
 
 from __future__ import annotations
@@ -26,7 +25,7 @@ from typing import Any
 from conclave.systems.logs.event import Line, Logs
 
 NOTHING = "nothing"
-"""The name of a pattern for messages that look like one about elections, and tell nothing of them."""
+"""Name of the pattern for messages that seem to concern elections but carry no information."""
 
 UNNAMED = "member "
 """The prefix of the name of a member that must exist, although no line names it."""
@@ -34,12 +33,12 @@ UNNAMED = "member "
 UNREAD = "cut off, changed, or in the wording of an unknown version"
 
 Told = Mapping[str, Any]
-"""What a message tells, by the names of the groups of its pattern."""
+"""The values in a message, by the names of the groups of its pattern."""
 
 
 @dataclass(frozen=True)
 class Found:
-    """A line about elections, the name of the pattern that it matches, and what that found."""
+    """A line about elections, with the name of the pattern that it matches and the captured fields."""
 
     line: Line
     name: str
@@ -51,10 +50,11 @@ ByFile = Mapping[str, Sequence[Found]]
 
 @dataclass(frozen=True)
 class Members:
-    """What the logs of a system hold: the lines of each member, by its name, in order.
+    """The entries of a system's logs, grouped by member.
 
-    missing: members that the logs speak of, and that have no log. ids: what members call themselves, by their names.
-    down: those of the missing members from which no message has arrived.
+    missing: members that the logs mention but that have no log.
+    ids: for each name, the identifier that the member uses for itself.
+    down: the missing members from which no message has arrived.
     """
 
     found: Mapping[str, Sequence[Found]]
@@ -64,31 +64,27 @@ class Members:
 
     @property
     def lines(self) -> list[Found]:
-        """The lines of all members."""
         return [line for lines in self.found.values() for line in lines]
 
     @property
     def told(self) -> list[Told]:
-        """What all lines tell."""
         return [line.told for line in self.lines]
 
     @property
     def unsure(self) -> frozenset[str]:
-        """The members whose lines never say who wrote them."""
+        """The members whose lines never name their writer."""
         return frozenset(name for name, lines in self.found.items() if not any(line.told.get("me") for line in lines))
 
     def has(self, *names: str) -> bool:
-        """Whether any line matches a pattern with one of these names."""
         return any(line.name in names for lines in self.found.values() for line in lines)
 
 
 def matching(patterns: Mapping[str, re.Pattern[str]]) -> Callable[[Line], tuple[str, Told] | None]:
-    """Finds the first pattern that a message matches."""
 
     def find(line: Line) -> tuple[str, Told] | None:
         for name, pattern in patterns.items():
-            if found := pattern.search(line.message):
-                return name, found.groupdict()
+            if match := pattern.search(line.message):
+                return name, match.groupdict()
         return None
 
     return find
@@ -96,14 +92,15 @@ def matching(patterns: Mapping[str, re.Pattern[str]]) -> Callable[[Line], tuple[
 
 @dataclass(frozen=True)
 class Format:
-    """A format of logs.
+    """A log format. The module docstring describes the main fields.
 
-    words: each line about elections has one of them. find: what a line tells, if anything. looks: whether a line looks
-    like one about elections. read: the steps of each member. members: the groups of patterns that name members, one or
-    several, with spaces between them. addressed: those of them that do not show that the member runs. nobody: names
-    that stand for no member. model: the shipped model of the system. prepare: adds what only other lines can tell of a
-    line, such as its ``group``. older: for each version that is not read, a description that completes
-    "in the wording of", and a pattern of its lines about elections.
+    find: returns the pattern name and the fields of a line, or None.
+    members: the groups that name one or more members, separated by spaces.
+    addressed: the groups in ``members`` that do not prove that the member is running.
+    nobody: names that denote no member.
+    model: the shipped model of the system.
+    prepare: adds fields that depend on other lines, such as ``group``.
+    older: for each unsupported version, a text that completes "in the wording of", and a pattern of its lines.
     """
 
     name: str
@@ -119,15 +116,14 @@ class Format:
     older: Mapping[str, str] = field(default_factory=dict)
 
     def older_version(self, line: Line) -> str:
-        """Return the version in whose wording a line is, or an empty string if it is none of ``older``."""
+        """Return the unsupported version in whose wording a line is, or an empty string."""
         versions = (version for version, pattern in self.older.items() if re.search(pattern, line.message))
         return "" if line.broken else next(versions, "")
 
 
 @cache
 def formats() -> tuple[Format, ...]:
-    """All formats."""
     from conclave.systems.logs import formats as package
 
-    modules = (import_module(f"{package.__name__}.{one.name}") for one in iter_modules(package.__path__))
+    modules = (import_module(f"{package.__name__}.{module.name}") for module in iter_modules(package.__path__))
     return tuple(module.FORMAT for module in modules if hasattr(module, "FORMAT"))

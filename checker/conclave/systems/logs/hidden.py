@@ -1,4 +1,4 @@
-"""What logs do not tell because they do not cover the same time: nobody is accused of that."""
+"""Excuses unexplained lines if the logs do not cover the same period."""
 
 from __future__ import annotations
 
@@ -11,47 +11,47 @@ from conclave.systems.logs.told_steps import Stuck
 
 
 def hidden_by_ends(logs: Logs, stuck: Sequence[Stuck]) -> str:
-    """Why lines that are not explained may follow from what a log would tell if it were longer, and the remedy.
+    """Describe a log that ends too early or begins too late to explain ``stuck``, with the remedy.
 
-    Empty if they contradict the model all the same.
+    Return "" if the lines contradict the model regardless.
     """
-    return hidden_after_end(logs, stuck) or next((words for one in _first(stuck) for words in _too_late(logs, one)), "")
+    return hidden_after_end(logs, stuck) or next((text for item in _first(stuck) for text in _too_late(logs, item)), "")
 
 
 def hidden_after_end(logs: Logs, stuck: Sequence[Stuck]) -> str:
-    """The same for logs that end too early: more may come."""
-    return next((words for one in _first(stuck) for words in _too_early(logs, one)), "")
+    """Like ``describe_coverage_gap``, but only for logs that end too early, and may still grow."""
+    return next((text for blocked in _first(stuck) for text in _too_early(logs, blocked)), "")
 
 
 def _first(stuck: Sequence[Stuck]) -> list[Stuck]:
-    """The lines that count: of several, the first one, since others may be consequences."""
-    ordered = sorted((one for one in stuck if one.event.time), key=lambda one: one.event.time)
-    if all(one.obstacle.waits for one in ordered):
+    """Return the events to examine: the earliest, since others may be consequences, or all if all await messages."""
+    ordered = sorted((blocked for blocked in stuck if blocked.event.time), key=lambda blocked: blocked.event.time)
+    if all(blocked.obstacle.waits for blocked in ordered):
         return ordered
-    return [one for one in ordered[:1] if one.obstacle.waits or one.obstacle.is_earlier]
+    return [blocked for blocked in ordered[:1] if blocked.obstacle.waits or blocked.obstacle.is_earlier]
 
 
-def _about(logs: Logs, one: Stuck) -> tuple[Sequence[Any], str, str]:
-    """Whose logs may lack something, where it is missed, and why."""
-    line = one.event.lines[0]
-    place = f"{line.file}:{line.number}"
-    if one.obstacle.waits:
-        return [one.event.sender], place, "tells of a message from it"
-    return list(logs.ends), place, "may follow from what it did"
+def _about(logs: Logs, blocked: Stuck) -> tuple[Sequence[Any], str, str]:
+    """Return the nodes whose logs may be incomplete, the location of the event, and how it depends on them."""
+    line = blocked.event.lines[0]
+    location = f"{line.file}:{line.number}"
+    if blocked.obstacle.waits:
+        return [blocked.event.sender], location, "tells of a message from it"
+    return list(logs.ends), location, "may follow from what it did"
 
 
-def _too_early(logs: Logs, one: Stuck) -> Iterator[str]:
-    names, place, why = _about(logs, one)
+def _too_early(logs: Logs, blocked: Stuck) -> Iterator[str]:
+    names, location, why = _about(logs, blocked)
     for name in names:
-        if name != one.event.node and logs.ends.get(name, inf) < one.event.time:
-            yield f"the log of {name} ends before {place}, which {why}: save the logs once more, or add the rest"
+        if name != blocked.event.node and logs.ends.get(name, inf) < blocked.event.time:
+            yield f"the log of {name} ends before {location}, which {why}: save the logs once more, or add the rest"
 
 
-def _too_late(logs: Logs, one: Stuck) -> Iterator[str]:
-    names, place, why = _about(logs, one)
-    new = {fact.node for fact in logs.facts if fact.what is What.STARTS and not fact.why}
+def _too_late(logs: Logs, blocked: Stuck) -> Iterator[str]:
+    names, location, why = _about(logs, blocked)
+    fresh = {fact.node for fact in logs.facts if fact.what is What.STARTS and not fact.why}
     for name in names:
-        # Lines that are no step tell nothing of the state in which a member takes its first step.
-        is_first_step = next((event for event in logs.nodes.get(name, ()) if event.step != SEEN), None) is one.event
-        if name not in new and (is_first_step or logs.begins.get(name, -inf) >= one.since):
-            yield f"the log of {name} begins too late to explain {place}, which {why}: add its older part"
+        # SEEN events do not show the state in which a member takes its first step.
+        is_first_step = next((event for event in logs.nodes.get(name, ()) if event.step != SEEN), None) is blocked.event
+        if name not in fresh and (is_first_step or logs.begins.get(name, -inf) >= blocked.since):
+            yield f"the log of {name} begins too late to explain {location}, which {why}: add its older part"

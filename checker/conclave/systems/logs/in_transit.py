@@ -1,4 +1,4 @@
-"""Which messages are in transit in a run that was found without them: those that arrive later."""
+"""Adds the messages in transit to a run that the search found with empty links."""
 
 from __future__ import annotations
 
@@ -12,49 +12,45 @@ from conclave.systems.logs.said import Said
 from conclave.systems.logs.unseen import Move
 
 
-def with_messages(said: Said, moves: Sequence[Move]) -> list[Move]:
-    """The same steps, with every message on its way from when it is sent until it arrives for the last time.
-
-    What never arrives is lost at once.
-    """
+def with_messages(history: Said, moves: Sequence[Move]) -> list[Move]:
+    """Keep each message in transit from its sending to its last receipt. One that never arrives is lost at once."""
     sent: dict[Message, int] = {}
-    until: dict[tuple[int, Message], int] = {}  # by the step that sends it, the last one that takes it
+    until: dict[tuple[int, Message], int] = {}  # (sending step, message) -> last receiving step
     for k, move in enumerate(moves):
-        taken = _taken(said, move)
+        taken = _taken(history, move)
         if taken is not None and taken in sent:
             until[sent[taken], taken] = k
         sent |= dict.fromkeys(move.outcome.sent, k)
-    made = []
-    there: dict[Message, int] = {}
+    result = []
+    in_transit: dict[Message, int] = {}
     for k, move in enumerate(moves):
-        taken = _taken(said, move)
-        before = _state(said, move.before, [*there, *([] if taken is None or taken in there else [taken])])
-        there = {one: last for one, last in there.items() if last != k}
-        there |= {one: until[k, one] for one in move.outcome.sent if (k, one) in until}
+        taken = _taken(history, move)
+        before = _state(history, move.before, [*in_transit, *([] if taken is None or taken in in_transit else [taken])])
+        in_transit = {message: last for message, last in in_transit.items() if last != k}
+        in_transit |= {message: until[k, message] for message in move.outcome.sent if (k, message) in until}
         assert move.outcome.state is not None
-        after = _state(said, move.outcome.state, list(there))
-        made.append(replace(move, before=before, outcome=replace(move.outcome, state=after)))
-    return made
+        after = _state(history, move.outcome.state, list(in_transit))
+        result.append(replace(move, before=before, outcome=replace(move.outcome, state=after)))
+    return result
 
 
-def _taken(said: Said, move: Move) -> Message | None:
-    """The message that a step takes."""
-    network = said.told.rules[move.outcome.step.rule].network
+def _taken(history: Said, move: Move) -> Message | None:
+    network = history.told.rules[move.outcome.step.rule].network
     if network is None:
         return None
-    target, source, content = (one.value for one in move.outcome.step.arguments[:3])
+    target, source, content = (argument.value for argument in move.outcome.step.arguments[:3])
     return Message(network, source, target, content)
 
 
-def _state(said: Said, state: State, messages: Sequence[Message]) -> State:
-    """The state with these messages on their way."""
-    for name, place in said.places.items():
-        links = said.networks[name]
+def _state(history: Said, state: State, messages: Sequence[Message]) -> State:
+    """Return ``state`` with exactly these messages in transit."""
+    for name, index in history.places.items():
+        links = history.networks[name]
 
         def link(source: Plain, target: Plain, name: str = name) -> Plain:
-            there = [one.content for one in messages if (one.network, one.source, one.target) == (name, source, target)]
-            return links.link.canonical(there) if there else ()  # type: ignore[attr-defined]  # noqa: B023
+            contents = [m.content for m in messages if (m.network, m.source, m.target) == (name, source, target)]
+            return links.link.canonical(contents) if contents else ()  # type: ignore[attr-defined]  # noqa: B023
 
         table = tuple(tuple(link(source, target) for target in links.node) for source in links.node)
-        state = (*state[:place], table, *state[place + 1 :])
+        state = (*state[:index], table, *state[index + 1 :])
     return state

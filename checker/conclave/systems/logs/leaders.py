@@ -1,4 +1,4 @@
-"""Who led when, how long nobody did, and why each election began: what an operator asks logs first."""
+"""The table of leaders: who led when, how long there was no leader, and why each election began."""
 
 from __future__ import annotations
 
@@ -17,15 +17,18 @@ HEARSAY = "only a follower tells of this leader"
 IMPLIED = "no line shows its election"
 
 LATE = 2.0
-"""The seconds by which a line may name a leader before that leader's own line, because clocks differ."""
+"""How far a line that names a leader may precede that leader's own line."""
 
 
 @dataclass(frozen=True)
 class Lead:
-    """A time in which a node led.
+    """A period in which one node was the leader.
 
-    term: 0 if the system has none. seconds: how long it led; None for the last one. gap: how long nobody had led
-    before; None if that is not known. why: what began the election. line: the one that tells of the new leader.
+    term: 0 if the system has no terms.
+    line: the line that shows the new leader.
+    seconds: the duration; None for the last period.
+    gap: the preceding time without a leader; None if unknown.
+    why: the cause of the election.
     """
 
     leader: Any
@@ -41,89 +44,90 @@ class Lead:
 
 
 def leads(facts: Sequence[Fact]) -> list[Lead]:
-    """All leaders that the logs tell of, in order."""
-    ordered = sorted(facts, key=lambda one: one.line.time)
-    places = [k for k, one in enumerate(ordered) if one.what is What.LEADS]
-    sought = {(one.node, one.term): one for one in ordered if one.what is What.SEEKS}
+    ordered = sorted(facts, key=lambda fact: fact.line.time)
+    elections = [k for k, fact in enumerate(ordered) if fact.what is What.LEADS]
+    candidacies = {(fact.node, fact.term): fact for fact in ordered if fact.what is What.SEEKS}
     ends = {}
-    """For each leader, the next line that tells of its end."""
+    """For each election, the next fact that ends that node's leadership."""
     following: dict[Any, Fact] = {}
     for k in reversed(range(len(ordered))):
         if ordered[k].what is What.ENDS:
             following[ordered[k].node] = ordered[k]
         elif ordered[k].what is What.LEADS:
             ends[k] = following.get(ordered[k].node)
-    found = []
-    for before, place, after in zip([None, *places], places, [*places[1:], None], strict=False):
-        fact = ordered[place]
+    periods = []
+    for before, index, after in zip([None, *elections], elections, [*elections[1:], None], strict=False):
+        fact = ordered[index]
         if fact.is_implied:
-            stop = ends[place] if (ends[place] or fact).why != RESTARTED else None
+            stop = ends[index] if (ends[index] or fact).why != RESTARTED else None
             why = f"{IMPLIED}; it {stop.why}" if stop and stop.why else IMPLIED
-            found.append(Lead(fact.node, fact.term, fact.line, None, None, why, True, stop.line if stop else None))
+            periods.append(Lead(fact.node, fact.term, fact.line, None, None, why, True, stop.line if stop else None))
             continue
-        end = _end(ordered, place, after)
-        own = sought.get((fact.node, fact.term))
-        own = own if own is not None and own.line.time <= fact.line.time else None
-        gap, why = _beginning(ordered, before, place, own, None if before is None else ends[before])
+        end = _end(ordered, index, after)
+        candidacy = candidacies.get((fact.node, fact.term))
+        candidacy = candidacy if candidacy is not None and candidacy.line.time <= fact.line.time else None
+        gap, why = _beginning(ordered, before, index, candidacy, None if before is None else ends[before])
         seconds = None if end is None or not fact.line.time else max(end - fact.line.time, 0)
-        found.append(Lead(fact.node, fact.term, fact.line, seconds, gap, fact.why or why))
-    return found
+        periods.append(Lead(fact.node, fact.term, fact.line, seconds, gap, fact.why or why))
+    return periods
 
 
-def _end(ordered: Sequence[Fact], place: int, after: int | None) -> float | None:
-    """When a leader was the leader no more, as far as the logs tell.
+def _end(ordered: Sequence[Fact], index: int, after: int | None) -> float | None:
+    """Return when the leadership at ``index`` ended, if known.
 
-    Its own word counts. If it died, it is when others began an election and did not give up.
+    The leader's own line decides. If it crashed, the end is the start of the first election that was not abandoned.
     """
     seeking: set[Any] = set()
     since: float | None = None
-    for one in ordered[place + 1 : after]:
-        if one.what is What.ENDS and one.node == ordered[place].node:
-            return one.line.time if since is None or one.why != RESTARTED else since
-        if one.what is What.SEEKS:
-            since = one.line.time if since is None else since
-            seeking.add(one.node)
-        elif one.what is What.GIVES_UP:
-            seeking.discard(one.node)
+    for fact in ordered[index + 1 : after]:
+        if fact.what is What.ENDS and fact.node == ordered[index].node:
+            return fact.line.time if since is None or fact.why != RESTARTED else since
+        if fact.what is What.SEEKS:
+            since = fact.line.time if since is None else since
+            seeking.add(fact.node)
+        elif fact.what is What.GIVES_UP:
+            seeking.discard(fact.node)
             since = since if seeking else None
     return since if since is not None or after is None else ordered[after].line.time
 
 
 def _beginning(
-    ordered: Sequence[Fact], before: int | None, place: int, own: Fact | None, ends: Fact | None
+    ordered: Sequence[Fact], before: int | None, index: int, candidacy: Fact | None, previous_end: Fact | None
 ) -> tuple[float | None, str]:
-    """How long nobody had led before a leader, and why the election had begun.
+    """Return the leaderless time before the election at ``index``, and the cause of that election.
 
-    own: where the leader began to seek its term. ends: where the leader before tells of its end.
+    ``candidacy`` starts the winner's campaign; ``previous_end`` ends the previous leadership.
     """
-    fact = ordered[place]
-    sought = [one for one in ordered[0 if before is None else before + 1 : place] if one.what is What.SEEKS]
-    own = own or next((one for one in reversed(sought) if one.node == fact.node), sought[-1] if sought else None)
+    fact = ordered[index]
+    candidacies = [f for f in ordered[0 if before is None else before + 1 : index] if f.what is What.SEEKS]
+    candidacy = candidacy or next(
+        (f for f in reversed(candidacies) if f.node == fact.node), candidacies[-1] if candidacies else None
+    )
     if before is None:
-        starts = [one for one in ordered[:place] if one.what is What.STARTS]
+        starts = [earlier for earlier in ordered[:index] if earlier.what is What.STARTS]
         if starts:
-            return fact.line.time - starts[0].line.time, (own.why if own else "") or "start"
-        return None, (own.why or f"{own.node} had no leader") if own else ""
-    end = _end(ordered, before, place)
+            return fact.line.time - starts[0].line.time, (candidacy.why if candidacy else "") or "start"
+        return None, (candidacy.why or f"{candidacy.node} had no leader") if candidacy else ""
+    end = _end(ordered, before, index)
     gap = None if end is None else max(fact.line.time - end, 0)
-    if own is not None and own.why:
-        return gap, own.why
+    if candidacy is not None and candidacy.why:
+        return gap, candidacy.why
     old = ordered[before]
-    if ends is not None and ends.why == RESTARTED and ends.line.time > fact.line.time:
-        return gap, f"{old.node} was down, until {ends.line.clock[:8]}"
-    if ends is not None and ends.why and ends.line.time <= fact.line.time:
-        return gap, f"{old.node} {ends.why}"
-    return gap, f"{own.node if own else fact.node} heard nothing from {old.node}"
+    if previous_end is not None and previous_end.why == RESTARTED and previous_end.line.time > fact.line.time:
+        return gap, f"{old.node} was down, until {previous_end.line.clock[:8]}"
+    if previous_end is not None and previous_end.why and previous_end.line.time <= fact.line.time:
+        return gap, f"{old.node} {previous_end.why}"
+    return gap, f"{candidacy.node if candidacy else fact.node} heard nothing from {old.node}"
 
 
 def hearsay(evidence: Evidence, facts: Sequence[Fact]) -> list[Fact]:
-    """The leaders that only their followers tell of, each with the first line that names it."""
-    known = {one.term for one in facts if one.what is What.LEADS}
-    named = [one for acts in evidence.acts.values() for one in acts if one.does is Does.FOLLOW and one.other]
+    """Return the leaders that only followers mention, each with the first line that names it."""
+    known = {fact.term for fact in facts if fact.what is What.LEADS}
+    named = [act for acts in evidence.acts.values() for act in acts if act.does is Does.FOLLOW and act.other]
     first: dict[int, Fact] = {}
-    for one in sorted(named, key=lambda one: one.line.time):
-        if one.term is not None and one.term not in known:
-            first.setdefault(one.term, Fact(What.LEADS, one.other, one.line, one.term, HEARSAY))
+    for act in sorted(named, key=lambda act: act.line.time):
+        if act.term is not None and act.term not in known:
+            first.setdefault(act.term, Fact(What.LEADS, act.other, act.line, act.term, HEARSAY))
     return list(first.values())
 
 
@@ -135,8 +139,8 @@ def implied(evidence: Evidence, facts: Sequence[Fact]) -> list[Fact]:
         first.setdefault(fact.node, fact)
     acts = [
         (act.other or node, act)
-        for node, own in evidence.acts.items()
-        for act in own
+        for node, node_acts in evidence.acts.items()
+        for act in node_acts
         if act.does is Does.IMPLY and not (act.other == node and node in evidence.unsure)  # that name is a guess
     ]
     begins: dict[str, Fact] = {}
@@ -156,17 +160,17 @@ def implied(evidence: Evidence, facts: Sequence[Fact]) -> list[Fact]:
     return [*begins.values(), *ends.values()]
 
 
-def told_by(trace: Trace, told: Sequence[Event | None], names: Names) -> Iterator[Fact]:
-    """The same facts of a run of the model, for logs whose format tells none."""
+def told_by(trace: Trace, events: Sequence[Event | None], names: Names) -> Iterator[Fact]:
+    """Derive leadership facts from a run of the model, for formats that yield none."""
     if not hasattr(type(trace.model), "is_leader"):
         return
-    led = dict.fromkeys(names.nodes.values(), False)
-    for (_, state), event in zip(pairwise(trace.states), told, strict=False):
+    was_leader = dict.fromkeys(names.nodes.values(), False)
+    for (_, state), event in zip(pairwise(trace.states), events, strict=False):
         if event is None or not event.lines:
             continue
         node = names.nodes[event.node]
-        leads_now = bool(trace.view(state, "is_leader", node))
-        if leads_now != led[node]:
-            led[node] = leads_now
+        is_leader = bool(trace.view(state, "is_leader", node))
+        if is_leader != was_leader[node]:
+            was_leader[node] = is_leader
             term = trace.view(state, "term_of", node) if hasattr(type(trace.model), "term_of") else 0
-            yield Fact(What.LEADS if leads_now else What.ENDS, event.node, event.lines[-1], int(term or 0))
+            yield Fact(What.LEADS if is_leader else What.ENDS, event.node, event.lines[-1], int(term or 0))

@@ -1,4 +1,4 @@
-"""Whose log it is, where no line tells."""
+"""Identifies the writer of a log whose lines never name it."""
 
 from __future__ import annotations
 
@@ -10,49 +10,47 @@ from itertools import permutations
 from conclave.systems.logs.format import UNNAMED, Found, Members
 
 MOST_GUESSED = 7
-"""Among so many logs, all ways to name them are tried."""
 
 
-def named(members: Members, others: Callable[[Sequence[Found]], Iterable[str]]) -> Members:
-    """The same with the names of members for their addresses.
+def named(members: Members, peers_of: Callable[[Sequence[Found]], Iterable[str]]) -> Members:
+    """Replace addresses by member names.
 
-    A member whose log does not tell its address is the one that its file is called after, as in ``rabbit@n1``, or else
-    the one that it never speaks of as somebody else. If that leaves a choice, and there are logs for all addresses, any
-    that fits is taken: no rule relies on such names. others: the addresses that cannot be those of some lines' writer.
+    An anonymous log gets the address that matches its file name, as in ``rabbit@n1``, or else the one that it never
+    uses for a peer (``peers_of``). If a choice remains and every address has a log, any consistent assignment is taken;
+    no protocol rule relies on such names.
     """
-    found = members.found
-    unnamed = sorted(members.unsure, key=list(found).index)
+    by_member = members.found
+    unnamed = sorted(members.unsure, key=list(by_member).index)
     addresses = [address for address in members.missing if not address.startswith(UNNAMED)]
-    possible = {
-        name: {one for one in addresses if name in re.split("[@.:]", one)}
-        or {one for one in addresses if "@" not in one} - set(others(found[name]))
+    candidates = {
+        name: {address for address in addresses if name in re.split("[@.:]", address)}
+        or {address for address in addresses if "@" not in address} - set(peers_of(by_member[name]))
         for name in unnamed
     }
     names: dict[str, str] = {}
-    while known := next(((name, *left) for name, left in possible.items() if len(left) == 1), None):
-        name, address = known
+    while forced := next(((name, *options) for name, options in candidates.items() if len(options) == 1), None):
+        name, address = forced
         names[address] = name
-        possible = {other: left - {address} for other, left in possible.items() if other != name}
-    left = [one for one in addresses if one not in names]
-    if len(left) <= len(possible) <= MOST_GUESSED:
-        guesses = (dict(zip(left, logs, strict=True)) for logs in permutations(possible, len(left)))
-        names |= next((one for one in guesses if all(address in possible[one[address]] for address in one)), {})
+        candidates = {log: options - {address} for log, options in candidates.items() if log != name}
+    remaining = [address for address in addresses if address not in names]
+    if len(remaining) <= len(candidates) <= MOST_GUESSED:
+        guesses = (dict(zip(remaining, logs, strict=True)) for logs in permutations(candidates, len(remaining)))
+        names |= next((g for g in guesses if all(address in candidates[g[address]] for address in g)), {})
     return _with_names(members, names)
 
 
 def _with_names(members: Members, names: Mapping[str, str]) -> Members:
-    """The same with names for some addresses."""
     if not names:
         return members
     return replace(
         members,
         found={
-            name: [replace(one, told={key: _renamed(value, names) for key, value in one.told.items()}) for one in lines]
-            for name, lines in members.found.items()
+            name: [replace(e, told={key: _renamed(value, names) for key, value in e.told.items()}) for e in entries]
+            for name, entries in members.found.items()
         },
-        missing=tuple(one for one in members.missing if one not in names),
+        missing=tuple(address for address in members.missing if address not in names),
     )
 
 
-def _renamed(told: object, names: Mapping[str, str]) -> object:
-    return names.get(told, told) if isinstance(told, str) else told
+def _renamed(value: object, names: Mapping[str, str]) -> object:
+    return names.get(value, value) if isinstance(value, str) else value

@@ -1,4 +1,4 @@
-"""The base class of the formats whose lines are steps of ``models/raft.py``."""
+"""Base class of the parsers that produce steps of ``models/raft.py``."""
 
 from __future__ import annotations
 
@@ -18,8 +18,6 @@ RULES = {"VOTE": "on_request", "PRE_VOTE": "on_request", "APP": "on_leader"}
 
 
 class RaftMember(Telling):
-    """Makes Raft's steps from the lines of one member. ``names`` are those of all members."""
-
     def __init__(self, name: str, names: Sequence[str]) -> None:
         super().__init__(name)
         self.names = names
@@ -44,6 +42,6 @@ class RaftMember(Telling):
         self.term, self.role = term, "FOLLOWER"
         return self.receive(sender, "APP_RESP", term, unlogged=True)
 
-    def time_out(self, **more: Any) -> Event:
+    def time_out(self, **extra: Any) -> Event:
         """Begin a step in which the member times out, which makes a leader step down."""
-        return self.begin("early_timeout", message=None, **more)
+        return self.begin("early_timeout", message=None, **extra)

@@ -1,8 +1,8 @@
-"""Is what nodes logged a run of a model? A search through the runs that do what the lines say, as far as they go.
+"""The search of trace validation: a depth-first search for a run of the model that matches the logged events.
 
-Only each node's own order counts. A step of one node takes nothing away from another, so that any node whose next line
-fits may go on; who logged first is tried first. Where a line fits several steps, the search comes back to it, but not
-farther than ``WINDOW`` lines: what lies before is settled and forgotten, so that time grows with the length of logs.
+Only the order within each node's log is binding. A step of one node disables no step of another, so any node whose next
+event matches may proceed; the earliest is tried first. If an event matches several steps, the search backtracks, but at
+most ``WINDOW`` events. Older choices are final, so time is linear in the length of the logs.
 """
 
 from __future__ import annotations
@@ -22,14 +22,13 @@ from conclave.systems.logs.told_steps import Stuck, ToldSteps
 from conclave.systems.logs.unseen import Move, Unseen, Way
 
 WINDOW = 300
-"""So many lines back a search may change its mind."""
 
 MOST_KEPT = 20_000
-"""Of longer logs, the steps that explain them are not kept."""
+"""For longer logs, the steps of the run are not kept."""
 
 
 class Order(Enum):
-    """Which node goes on first, where several can."""
+    """Strategies for choosing the next node, if several can proceed."""
 
     PLAIN = "who logged first, and nobody sends anything unseen before a line needs it"
     BY_TIME = "who logged first"
@@ -39,25 +38,23 @@ class Order(Enum):
 
 @dataclass(eq=False)
 class Point:
-    """Where a search has come to: how many events of each node are explained, and in which state the model is."""
+    """A state of the model, with the number of explained events of each node in ``positions``."""
 
     at: tuple[int, ...]
     state: State
     last: tuple[Move, ...] = ()
     earlier: Point | None = None
     missing: int = 0
-    """How many steps left no line though they should have."""
+    """Number of steps that should have left a line but did not."""
     said: int = 0
-    """How much had been said on links that forget nothing."""
+    """Length of ``SentMessages`` here."""
 
     @property
     def done(self) -> int:
-        """How many events are explained."""
         return sum(self.at)
 
     @property
     def moves(self) -> list[Move]:
-        """All steps up to here."""
         point: Point | None = self
         parts = []
         while point is not None:
@@ -67,68 +64,64 @@ class Point:
 
 
 class Search:
-    """Explains the events of logs as a run from an initial state.
+    """Searches for a run that matches the logs, and gives up after ``budget`` steps without progress."""
 
-    most: so many steps are tried without getting any farther, before it gives up.
-    """
-
-    def __init__(self, told: ToldSteps, logs: Logs, most: int, order: Order, missing: int = 0) -> None:
-        self.told, self.logs, self.most, self.missing = told, list(logs.nodes.values()), most, missing
-        self.unseen = None if logs.complete else Unseen(told, logs)
-        self.said = Said(told)
+    def __init__(self, matcher: ToldSteps, logs: Logs, budget: int, order: Order, missing: int = 0) -> None:
+        self.told, self.logs, self.most, self.missing = matcher, list(logs.nodes.values()), budget, missing
+        self.unseen = None if logs.complete else Unseen(matcher, logs)
+        self.said = Said(matcher)
         self.order = order
         self.ahead: Mapping[int, float] = {}
-        """By how many seconds the clocks of some nodes are supposed to be ahead."""
+        """Seconds by which the clocks of some nodes are assumed to be ahead."""
         self.is_complete = True
-        """Whether nothing was left untried for want of time."""
+        """Whether the budget sufficed."""
         self.is_short = sum(map(len, self.logs)) <= MOST_KEPT
-        """Whether all steps are kept."""
 
     def explain(self, initial: State) -> Point:
-        """The point where all is explained, or else where most is."""
+        """Return the search node that explains the most events."""
         best = Point((0,) * len(self.logs), initial)
-        known: dict[object, None] = {}
-        open_ = deque([iter([best])])
-        end = self.told.tried + self.most
-        while open_:
-            point = next(open_[-1], None)
+        visited: dict[object, None] = {}
+        stack = deque([iter([best])])
+        limit = self.told.tried + self.most
+        while stack:
+            point = next(stack[-1], None)
             if point is None:
-                open_.pop()
+                stack.pop()
                 continue
             key = (point.at, point.state, point.said)
-            if key in known:
+            if key in visited:
                 continue
-            known[key] = None
+            visited[key] = None
             if point.done > best.done:
                 best = point
-                end = self.told.tried + self.most
+                limit = self.told.tried + self.most
             if self.is_end(point):
                 return point
-            if self.told.tried > end:
+            if self.told.tried > limit:
                 self.is_complete = False
                 return best
-            open_.append(self._next(point))
-            if len(open_) > WINDOW:
-                self._settle(open_, known, point)
+            stack.append(self._next(point))
+            if len(stack) > WINDOW:
+                self._settle(stack, visited, point)
         return best
 
     def recall(self, point: Point) -> None:
-        """Bring back what had been said when the search was at a point, however far it went elsewhere since."""
-        chain_ = [point]
-        while chain_[-1].earlier is not None:
-            chain_.append(chain_[-1].earlier)
-        self.said.cut(chain_[-1].said)
-        for one in reversed(chain_[:-1]):
-            for move in one.last:
+        """Reset the sent messages to those at ``point``, wherever the search has been since."""
+        ancestors = [point]
+        while ancestors[-1].earlier is not None:
+            ancestors.append(ancestors[-1].earlier)
+        self.said.cut(ancestors[-1].said)
+        for ancestor in reversed(ancestors[:-1]):
+            for move in ancestor.last:
                 for message in move.outcome.sent:
                     self.said.add(message)
 
-    def _settle(self, open_: deque[Iterator[Point]], known: dict[object, None], point: Point) -> None:
-        """Forget half of the way: it will not be changed any more."""
+    def _settle(self, stack: deque[Iterator[Point]], visited: dict[object, None], point: Point) -> None:
+        """Make the older half of the stack final, and free its memory."""
         for _ in range(WINDOW // 2):
-            open_.popleft()
-        for key in list(known)[: len(known) - WINDOW]:
-            del known[key]
+            stack.popleft()
+        for key in list(visited)[: len(visited) - WINDOW]:
+            del visited[key]
         self.said.forget()
         if not self.is_short:
             for _ in range(WINDOW):
@@ -138,50 +131,46 @@ class Search:
             point.earlier = None
 
     def is_end(self, point: Point) -> bool:
-        """Whether all is explained."""
         return all(done == len(log) for done, log in zip(point.at, self.logs, strict=True))
 
     def stuck(self, point: Point, k: int, event: Event) -> Stuck:
-        """Why an event of a node is not explained where a search has come to, and what is possible there."""
+        """Explain why the event of node ``k`` cannot happen at ``point``, and list the enabled steps."""
         if event.is_glued and (after := next(self._explained(point, k, event, [], point.state), None)):
             return self.stuck(after, k, self.logs[k][after.at[k]])
         since = self.logs[k][point.at[k] - 1].time if point.at[k] else -inf
         if self.unseen is not None:
             return Stuck(event, self.told.obstacle(point.state, event), self.told.possible(point.state, event), since)
         states = list(self.states(self.told.given(point.state, event), event))
-        found = [self.told.obstacle(state, event) for state in states]
-        best = min(found, key=lambda one: one.waits)
+        obstacles = [self.told.obstacle(state, event) for state in states]
+        best = min(obstacles, key=lambda obstacle: obstacle.waits)
         return Stuck(event, best, self.told.possible(states[0], event), since)
 
     def pending(self, point: Point) -> list[tuple[int, Event]]:
-        """The next event of each node, the earliest first; without times, that of the node which has done least."""
-        going = [k for k, log in enumerate(self.logs) if point.at[k] < len(log)]
-        found = [(k, self.logs[k][point.at[k]]) for k in going]
-        return sorted(found, key=lambda one: (self._time(point, *one), point.at[one[0]]))
+        """Return the next event of each node, ordered by time and then by the node's progress."""
+        unfinished = [k for k, log in enumerate(self.logs) if point.at[k] < len(log)]
+        events = [(k, self.logs[k][point.at[k]]) for k in unfinished]
+        return sorted(events, key=lambda pair: (self._time(point, *pair), point.at[pair[0]]))
 
     def _time(self, point: Point, k: int, event: Event) -> float:
-        """When an event may have been. A node that comes back went down at some time after its last line."""
+        """Return the sort time of an event. A node that restarts crashed at some time after its last line."""
         if event.step == "restart" and not self.unseen:
-            return 0  # nobody notices that it was away
+            return 0  # no other node observes the downtime
         if self.order is not Order.AWAY_SHORTLY or event.step not in ("crash", "restart"):
             return event.time - self.ahead.get(k, 0)
-        before = [one.time for one in self.logs[k][: point.at[k]] if one.step != "crash"]
+        before = [earlier.time for earlier in self.logs[k][: point.at[k]] if earlier.step != "crash"]
         return before[-1] if before else event.time
 
     def _next(self, point: Point) -> Iterator[Point]:
-        """Where a search may go from here: a step for one more event, after unseen steps if need be.
-
-        That the environment errs is the last thing to be thought of.
-        """
+        """Yield the nodes that explain one more event, after hidden steps if needed. Faults are tried last."""
         pending = self.pending(point)
         if self.unseen is None:
             is_found = False
             for k, event in pending:
-                found = self._explained(point, k, event, [], point.state)
-                first = next(found, None)
+                matches = self._explained(point, k, event, [], point.state)
+                first = next(matches, None)
                 if first is not None and self._goes_on(first, k, event):
                     yield first
-                    yield from found
+                    yield from matches
                     if self.order is not Order.ALL:
                         return
                     is_found = True
@@ -194,18 +183,18 @@ class Search:
         lost = self.unseen.lose_unwanted(point.state, point.at)
         if self.order is Order.PLAIN:
             for k, event in pending[:1] if pending[0][1].time else pending:
-                found = self._explained(point, k, event, *lost)
-                if (first := next(found, None)) is not None:
+                matches = self._explained(point, k, event, *lost)
+                if (first := next(matches, None)) is not None:
                     yield first
-                    yield from found
+                    yield from matches
                     return
         for faults in (False, True):
             for k, event in pending:
-                found = self._ways(self.unseen, point, k, event, lost, faults)
-                first = next(found, None)
+                matches = self._ways(self.unseen, point, k, event, lost, faults)
+                first = next(matches, None)
                 if first is not None:
                     yield first
-                    yield from found
+                    yield from matches
                     if self.order is not Order.ALL:
                         return
         if point.missing < self.missing:
@@ -214,48 +203,50 @@ class Search:
                     yield Point(point.at, state, tuple(moves), point, point.missing + 1)
 
     def _goes_on(self, point: Point, k: int, event: Event) -> bool:
-        """Whether the events that an event is glued to can follow it at once."""
+        """Return whether the events that are glued to ``event`` can follow it immediately."""
         if not event.is_glued or point.at[k] == len(self.logs[k]):
             return True
         following = self.logs[k][point.at[k]]
         after = next(self._explained(point, k, following, [], point.state), None)
         return after is not None and self._goes_on(after, k, following)
 
-    def _ways(self, unseen: Unseen, point: Point, k: int, event: Event, lost: Way, faults: bool) -> Iterator[Point]:
-        """The ways to explain an event, after unseen steps if need be; those first that say what others log."""
-        spoken = [] if self.order is Order.PLAIN else [unseen.speak(point.state, event, point.at)]
-        ways = chain(spoken, unseen.ways(lost, event, point.at, faults))
-        return (after for moves, state in ways for after in self._explained(point, k, event, moves, state))
+    def _ways(self, hidden: Unseen, point: Point, k: int, event: Event, lost: Way, faults: bool) -> Iterator[Point]:
+        """Match ``event`` after hidden steps, first those that send messages which other nodes log."""
+        sends = [] if self.order is Order.PLAIN else [hidden.speak(point.state, event, point.at)]
+        prefixes = chain(sends, hidden.ways(lost, event, point.at, faults))
+        return (after for moves, state in prefixes for after in self._explained(point, k, event, moves, state))
 
     def _explained(self, point: Point, k: int, event: Event, moves: list[Move], state: State) -> Iterator[Point]:
-        """The ways to explain an event in a state that unseen steps have led to."""
-        at = (*point.at[:k], point.at[k] + 1, *point.at[k + 1 :])
+        """Yield the matches of ``event`` in ``state``, which the hidden ``moves`` have led to."""
+        positions = (*point.at[:k], point.at[k] + 1, *point.at[k + 1 :])
         if event.step in (SEEN, HEARD):
             before = self.told.given(state, event)
-            has_come = event.step == SEEN or event.unlogged or any(True for _ in self.said.about(event))
-            if has_come and not self.told.differences(before, event, event.had | event.has):
-                yield Point(at, before, tuple(moves), point, point.missing, point.said)
+            has_arrived = event.step == SEEN or event.unlogged or any(True for _ in self.said.about(event))
+            if has_arrived and not self.told.differences(before, event, event.had | event.has):
+                yield Point(positions, before, tuple(moves), point, point.missing, point.said)
             return
         if self.unseen is None:
-            yield from self._heard(point, at, event, state)
+            yield from self._heard(point, positions, event, state)
             return
-        doubled, before = self.unseen.double(self.told.given(state, event), event, at)
+        copies, before = self.unseen.double(self.told.given(state, event), event, positions)
         for outcome in self.told.of(before, event):
             assert outcome.state is not None
-            more, after = self.unseen.settle(outcome.state) if moves else ([], outcome.state)
-            yield Point(at, after, (*moves, *doubled, Move(before, outcome, event), *more), point, point.missing)
+            repairs, after = self.unseen.settle(outcome.state) if moves else ([], outcome.state)
+            yield Point(
+                positions, after, (*moves, *copies, Move(before, outcome, event), *repairs), point, point.missing
+            )
 
-    def _heard(self, point: Point, at: tuple[int, ...], event: Event, state: State) -> Iterator[Point]:
-        """The ways to explain an event where all that was ever said may arrive."""
+    def _heard(self, point: Point, positions: tuple[int, ...], event: Event, state: State) -> Iterator[Point]:
+        """Yield the matches of ``event`` if any message ever sent may arrive."""
         given = self.told.given(state, event)
         for before in self.states(given, event, point.said):
             for outcome in self.told.of(before, event):
                 self.said.cut(point.said)
                 after = self._say(outcome)
-                yield Point(at, after, (Move(before, outcome, event),), point, point.missing, len(self.said))
+                yield Point(positions, after, (Move(before, outcome, event),), point, point.missing, len(self.said))
 
     def _missing(self, point: Point, event: Event) -> Iterator[Point]:
-        """Steps whose lines may be missing: of the node that an event is about, or of who sent it something."""
+        """Yield steps whose lines may be missing, of the event's node or of its sender."""
         names = self.told.names.nodes
         for node in dict.fromkeys((names[event.node], names.get(event.sender, names[event.node]))):
             self.said.cut(point.said)
@@ -269,16 +260,16 @@ class Search:
                         yield Point(point.at, after, (move,), point, point.missing + 1, len(self.said))
 
     def _say(self, outcome: StepOutcome) -> State:
-        """What a step leads to, with what it has sent in memory."""
+        """Move the messages of a step into ``sent``, and return the successor state with empty links."""
         assert outcome.state is not None
         for message in outcome.sent:
             self.said.add(message)
         return self.said.silent(outcome.state)
 
-    def states(self, state: State, event: Event, said: int | None = None) -> Iterator[State]:
-        """The state, with each message in turn that an event may speak of as the only one on its way."""
-        if said is not None:
-            self.said.cut(said)
+    def states(self, state: State, event: Event, sent_count: int | None = None) -> Iterator[State]:
+        """Yield ``state`` once for each message that ``event`` may receive, with only that message in transit."""
+        if sent_count is not None:
+            self.said.cut(sent_count)
         messages: Sequence[Message] = list(self.said.about(event))
         if not messages and event.unlogged and event.sender is not None:
             messages = list(self.told.supposed(event, self.said.networks))

@@ -1,4 +1,4 @@
-"""The size of a cluster: lines may imply more members than they name."""
+"""Infers the size of a cluster. Lines may imply more members than they name."""
 
 from __future__ import annotations
 

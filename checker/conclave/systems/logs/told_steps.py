@@ -1,4 +1,4 @@
-"""Which steps of a model are what a line tells, in some state; and if none is, why not."""
+"""Finds the steps of a model that match a logged event in a given state, or the reason why none does."""
 
 from __future__ import annotations
 
@@ -22,10 +22,10 @@ MOST_TOLD = 4
 
 @dataclass(frozen=True)
 class Obstacle:
-    """Why a line cannot be explained where a run has come to.
+    """The reason why an event cannot happen in a state.
 
-    waits: nothing contradicts the line, but the message that it speaks of was never sent. is_earlier: the node is not
-    in the state that the line begins with, so that something may have happened of which nothing tells.
+    awaits_message: nothing contradicts the event, but its message has not been sent.
+    is_earlier: the node's state before the step is wrong, so something unlogged may have happened.
     """
 
     reason: str
@@ -35,9 +35,10 @@ class Obstacle:
 
 @dataclass(frozen=True)
 class Stuck:
-    """An event that nothing explains where the run that explains most has come to.
+    """An event that cannot extend the longest matching run.
 
-    possible: what the node could do there by the model. since: when the last line was that is explained of this node.
+    possible: the steps that the model enables for its node there.
+    since: the time of the node's last explained event.
     """
 
     event: Event
@@ -47,23 +48,20 @@ class Stuck:
 
 
 class ToldSteps:
-    """Finds steps for the events of logs."""
-
     def __init__(self, model: Model, names: Names) -> None:
         self.model, self.names = model, names
         self.interpreter = Interpreter(model)
         self.rules = {rule.name: rule for rule in model.rules}
         self.tried = 0
-        """How many steps have been tried so far."""
         bases = [base for base in type(model).__mro__ if base.__module__.startswith("conclave.language.")]
         self.environment = {name for base in bases for name in vars(base)}
-        """Variables and rules that do not belong to the algorithm. A log has to name such a step."""
+        """Variables and rules that are not part of the algorithm. An event must name such a rule to match it."""
         algorithm = {name for base in type(model).__mro__ if base not in bases for name in vars(base)}
         self._to_be_named = self.environment - (algorithm - {"crash", "restart"})
-        """The same without the rules of the algorithm that only share a name with one of the environment."""
-        own = [rule for rule in model.rules if rule.network is None]
-        self.own = list(self.interpreter.steps(model.dump(), own))
-        """All steps that take no message, possible or not."""
+        """``environment`` without the names that the algorithm defines too."""
+        local_rules = [rule for rule in model.rules if rule.network is None]
+        self.own = list(self.interpreter.steps(model.dump(), local_rules))
+        """All steps that receive no message, enabled or not."""
         self._own_of: dict[Plain | None, list[Step]] = {}
         for step in self.own:
             self._own_of.setdefault(self.actor(step), []).append(step)
@@ -71,38 +69,36 @@ class ToldSteps:
         self._receipts = [rule for rule in model.rules if rule.kind is RuleKind.RECEIVE or rule.action is Action.LOSE]
 
     def perform(self, state: State, step: Step, event: Event | None = None) -> StepOutcome | None:
-        """What becomes of a step; None where it is not possible. event: what tells of it, if anything does."""
+        """Execute a step under the parameters of ``event``, if given. Return None if it is not enabled."""
         self.tried += 1
-        of = self.interpreter if event is None or not event.under else self._interpreter(event.under)
-        return of.perform(state, step)
+        interpreter = self.interpreter if event is None or not event.under else self._interpreter(event.under)
+        return interpreter.perform(state, step)
 
-    def _interpreter(self, under: Mapping[str, Any]) -> Interpreter:
-        """The steps of nodes that have other parameters."""
-        key = tuple(sorted(under.items()))
+    def _interpreter(self, overrides: Mapping[str, Any]) -> Interpreter:
+        key = tuple(sorted(overrides.items()))
         if key not in self._under:
-            kind: Any = type(self.model)
-            self._under[key] = Interpreter(kind(**{**self.model.parameters, **under}))
+            model_class: Any = type(self.model)
+            self._under[key] = Interpreter(model_class(**{**self.model.parameters, **overrides}))
         return self._under[key]
 
     def actor(self, step: Step) -> Plain | None:
-        """Whose step it is."""
         rule = self.rules[step.rule]
         return None if rule.actor is None else step.arguments[rule.actor].value
 
     def given(self, state: State, event: Event) -> State:
-        """The state with what the model leaves out, and the log tells."""
+        """Return ``state`` with the variables in ``event.given`` set."""
         if not event.given:
             return state
         changed = dict(zip(self.model.variables, state, strict=True))
         for name, value in event.given.items():
-            of: Any = self.model.variables[name]
-            place = of.keys.index(self.names.nodes[event.node])
-            plain = self.names.plain(of.of, value)
-            changed[name] = (*changed[name][:place], plain, *changed[name][place + 1 :])
+            value_type: Any = self.model.variables[name]
+            index = value_type.keys.index(self.names.nodes[event.node])
+            plain = self.names.plain(value_type.of, value)
+            changed[name] = (*changed[name][:index], plain, *changed[name][index + 1 :])
         return tuple(changed.values())
 
     def of(self, state: State, event: Event) -> Iterator[StepOutcome]:
-        """What becomes of every step that is what the event tells."""
+        """Yield the outcome of every step that matches ``event``."""
         if self.differences(state, event, event.had):
             return
         for step in self.steps(state, event):
@@ -111,17 +107,17 @@ class ToldSteps:
                 yield outcome
 
     def _wrong(self, outcome: StepOutcome, event: Event) -> list[str]:
-        """What is otherwise after a step than an event tells, in words."""
+        """Describe how the outcome of a step differs from ``event``."""
         assert outcome.state is not None
-        wrong = [f"has {one}" for one in self.differences(outcome.state, event, event.has)]
+        mismatches = [f"has {text}" for text in self.differences(outcome.state, event, event.has)]
         if event.sent is not UNTOLD and not any(
-            self.names.fits(self.model.networks[one.network].carries, one.content, event.sent) for one in outcome.sent
+            self.names.fits(self.model.networks[m.network].carries, m.content, event.sent) for m in outcome.sent
         ):
-            wrong.append(f"does not send {_words(event.sent)}")
-        return wrong
+            mismatches.append(f"does not send {_words(event.sent)}")
+        return mismatches
 
     def steps(self, state: State, event: Event) -> list[Step]:
-        """The steps that agree with an event in who takes them, and in rule and message."""
+        """Return the steps that agree with ``event`` in node, rule and message."""
         return [
             step
             for step in self._of_node(state, event)
@@ -129,13 +125,12 @@ class ToldSteps:
         ]
 
     def _of_node(self, state: State, event: Event) -> Iterator[Step]:
-        """The steps of the node of an event."""
         node = self.names.nodes[event.node]
         receipts = self.interpreter.steps(state, self._receipts) if self.may_take_message(event) else ()
         return chain(self._own_of.get(node, ()), (step for step in receipts if self.actor(step) == node))
 
     def by(self, state: State, node: Plain) -> Iterator[StepOutcome]:
-        """What becomes of every step of the algorithm that a node may take."""
+        """Yield the outcome of every enabled step of the algorithm at ``node``."""
         receipts = self.interpreter.steps(state, self._receipts)
         for step in chain(self._own_of.get(node, ()), (step for step in receipts if self.actor(step) == node)):
             if self.rules[step.rule].action is Action.METHOD and step.rule not in self.environment:
@@ -144,7 +139,7 @@ class ToldSteps:
                     yield outcome
 
     def supposed(self, event: Event, networks: Iterable[str]) -> Iterator[Message]:
-        """The message of an event, where no line can tell that it was sent."""
+        """Construct the message of an event whose sending cannot have been logged."""
         names = self.names.nodes
         for name in networks:
             carries: Any = self.model.networks[name].carries
@@ -172,79 +167,76 @@ class ToldSteps:
         return self.is_message(event, source.value, message.type, message.value)
 
     def may_take_message(self, event: Event) -> bool:
-        """Whether the event may be the receipt of a message."""
         if event.message is None or event.step == SEEN:
             return False
         return event.step in (None, HEARD) or self.rules[event.step].network is not None
 
     def is_message(self, event: Event, source: Plain, carries: Any, content: Plain) -> bool:
-        """Whether the message is one that the event may speak of."""
+        """Return whether ``event`` may be the receipt of this message."""
         if not self.may_take_message(event) or (event.sender is not None and self.names.nodes[event.sender] != source):
             return False
         return event.message is UNTOLD or self.names.fits(carries, content, event.message)
 
-    def differences(self, state: State, event: Event, told: Mapping[str, Any]) -> list[str]:
-        """What the model has otherwise than a log tells, in words."""
-        if not told:
+    def differences(self, state: State, event: Event, logged: Mapping[str, Any]) -> list[str]:
+        """Describe how ``state`` differs from the ``logged`` values of the event's node."""
+        if not logged:
             return []
-        found = []
+        texts = []
         self.model.load(state)
         node = self.names.nodes[event.node]
-        for name, value in told.items():
-            of = self.model.variables.get(name)
-            if of is None:
-                answer = getattr(self.model, name)(node)
-                if not self.names.is_answer(answer, value):
-                    found.append(f"{name}({event.node}) = {answer}, not {_words(value)}")
+        for name, value in logged.items():
+            value_type = self.model.variables.get(name)
+            if value_type is None:
+                result = getattr(self.model, name)(node)
+                if not self.names.is_answer(result, value):
+                    texts.append(f"{name}({event.node}) = {result}, not {_words(value)}")
                 continue
-            place, held = name, self.model._state[name]
-            if isinstance(of, MapType) and of.domain == self.names.type:
-                place, held, of = f"{name}[{event.node}]", held[of.keys.index(node)], of.of
-            if not self.names.fits(of, held, value):
-                found.append(f"{place} = {self.shown(of, held)}, not {_words(value)}")
-        return found
+            label, actual = name, self.model._state[name]
+            if isinstance(value_type, MapType) and value_type.domain == self.names.type:
+                label, actual, value_type = f"{name}[{event.node}]", actual[value_type.keys.index(node)], value_type.of
+            if not self.names.fits(value_type, actual, value):
+                texts.append(f"{label} = {self.shown(value_type, actual)}, not {_words(value)}")
+        return texts
 
-    def shown(self, of: Any, value: Plain) -> str:
-        """A value as logs would tell it."""
-        is_node = of == self.names.type or getattr(of, "of", None) == self.names.type
-        return self.names.told(value) if is_node and of.is_scalar and value is not None else str(of.show(value))
+    def shown(self, typ: Any, value: Plain) -> str:
+        is_node = typ == self.names.type or getattr(typ, "of", None) == self.names.type
+        return self.names.told(value) if is_node and typ.is_scalar and value is not None else str(typ.show(value))
 
     def obstacle(self, state: State, event: Event) -> Obstacle:
-        """Why no step is what the event tells."""
+        """Return the reason why no step matches ``event``."""
         state = self.given(state, event)
-        told = event.had | event.has if event.step in (SEEN, HEARD) else event.had
-        if wrong := self.differences(state, event, told):
-            return Obstacle(f"before this, the model has {' and '.join(wrong)}", is_earlier=True)
+        logged = event.had | event.has if event.step in (SEEN, HEARD) else event.had
+        if mismatches := self.differences(state, event, logged):
+            return Obstacle(f"before this, the model has {' and '.join(mismatches)}", is_earlier=True)
         steps = [] if event.step in (SEEN, HEARD) else self.steps(state, event)
         if not steps:
             return Obstacle(
                 "no such message was sent, or it was lost" if self.may_take_message(event) else "there is no such step",
                 True,
             )
-        reasons, impossible = [], []
+        reasons, disabled = [], []
         for step in steps:
             outcome = self.perform(state, step, event)
             if outcome is None:
-                impossible.append(f"{self.told(step)} is not possible here")
+                disabled.append(f"{self.told(step)} is not possible here")
             elif outcome.state is None:
                 reasons.append(f"{self.told(step)} goes wrong: {outcome.fault}")
             else:
                 reasons.append(f"with {self.told(step)}, the model {' and '.join(self._wrong(outcome, event))}")
-        return Obstacle("; ".join((reasons or impossible)[:MOST_TOLD]), is_earlier=not reasons)
+        return Obstacle("; ".join((reasons or disabled)[:MOST_TOLD]), is_earlier=not reasons)
 
     def possible(self, state: State, event: Event) -> list[str]:
-        """What the node of an event could do instead."""
+        """Describe the steps that the event's node could take instead."""
         steps = self._of_node(state, replace(event, message=UNTOLD))
-        own = [step for step in steps if self.rules[step.rule].kind is not RuleKind.FAULT]
-        return [self.told(step) for step in own if self.perform(state, step) is not None]
+        regular = [step for step in steps if self.rules[step.rule].kind is not RuleKind.FAULT]
+        return [self.told(step) for step in regular if self.perform(state, step) is not None]
 
     def told(self, step: Step) -> str:
-        """A step in words, with the names that logs use."""
-        parts = (f"{one.name}={self.shown(one.type, one.value)}" for one in step.arguments)
+        parts = (f"{arg.name}={self.shown(arg.type, arg.value)}" for arg in step.arguments)
         return f"{step.rule}({', '.join(parts)})"
 
 
-def _words(told: Any) -> str:
-    if isinstance(told, Mapping):
-        return f"({', '.join(f'{name}={_words(value)}' for name, value in told.items())})"
-    return "none" if told is None else str(told).lower() if isinstance(told, bool) else str(told)
+def _words(logged: Any) -> str:
+    if isinstance(logged, Mapping):
+        return f"({', '.join(f'{name}={_words(value)}' for name, value in logged.items())})"
+    return "none" if logged is None else str(logged).lower() if isinstance(logged, bool) else str(logged)

@@ -1,6 +1,6 @@
-"""Steps that leave no line: what the environment does, and what only sends messages.
+"""Hidden steps, which leave no line: steps of the environment, and steps that only send messages.
 
-They change nothing that belongs to the algorithm. A node whose log has ended may have crashed, too.
+They change no variable of the algorithm. A node whose log has ended may also have crashed.
 """
 
 from __future__ import annotations
@@ -20,12 +20,12 @@ from conclave.systems.logs.event import Event, Logs
 from conclave.systems.logs.told_steps import ToldSteps
 
 MOST = 2
-"""The most messages that have to be sent unseen before a line; of errors of the environment, one is enough."""
+"""Maximum number of hidden sending steps before an event. For faults, one is enough."""
 
 
 @dataclass(frozen=True)
 class Move:
-    """A step of the run that is being made. event: what told of it; None where no line does."""
+    """A step of the run being built. ``event`` is None if the step is not logged."""
 
     before: State
     outcome: StepOutcome
@@ -35,16 +35,14 @@ class Move:
 
 
 Way = tuple[list[Move], State]
-"""Unseen steps, and where they lead."""
+"""Hidden steps, and the state that they lead to."""
 
 
 class Unseen:
-    """Finds unseen steps between the events of logs."""
-
-    def __init__(self, told: ToldSteps, logs: Logs) -> None:
-        self.told, self.logs = told, list(logs.nodes.values())
-        model = told.model
-        shared = told.environment | {timer.variable for timer in model._timers}
+    def __init__(self, matcher: ToldSteps, logs: Logs) -> None:
+        self.told, self.logs = matcher, list(logs.nodes.values())
+        model = matcher.model
+        shared = matcher.environment | {timer.variable for timer in model._timers}
         shared |= {f"{name}_{fault}_left" for name in model.networks for fault in ("losses", "duplicates")}
         self.environment = frozenset(k for k, name in enumerate(model.variables) if name in shared)
         self.links = frozenset(k for k, name in enumerate(model.variables) if name in model.networks)
@@ -56,134 +54,132 @@ class Unseen:
         self.doubles = [rule for rule in model.rules if rule.action is Action.DUPLICATE]
         self.losses = [rule for rule in model.rules if rule.action is Action.LOSE]
         self._last: dict[Message, int] = {}
-        """The last line that may speak of a message."""
+        """For each message, the index of the last event that may receive it."""
         carried = [links.carries for links in model.networks.values()]
         self._counters = {
             name
-            for of in carried
-            if isinstance(of, RecordType)
-            for name, part in of.fields
+            for value_type in carried
+            if isinstance(value_type, RecordType)
+            for name, part in value_type.fields
             if isinstance(part, CounterType)
         }
         self._places = [self._index(log) for log in self.logs]
 
     def _index(self, log: Sequence[Event]) -> dict[object, dict[str, int]]:
-        """The last line of each kind, by a counter in its message, such as the term; by None if it tells none."""
+        """Index the last event of each shape by a counter in its message, such as the term, or else by None."""
         index: dict[object, dict[str, int]] = {}
-        for place, event in enumerate(log):
-            told = event.message.items() if isinstance(event.message, dict) else ()
+        for position, event in enumerate(log):
+            logged = event.message.items() if isinstance(event.message, dict) else ()
             key = next(
-                ((name, value) for name, value in told if name in self._counters and isinstance(value, int)), None
+                ((name, value) for name, value in logged if name in self._counters and isinstance(value, int)), None
             )
-            index.setdefault(key, {})[repr((event.step, event.sender, event.message))] = place
+            index.setdefault(key, {})[repr((event.step, event.sender, event.message))] = position
         return index
 
-    def ways(self, start: Way, event: Event, at: Sequence[int], faults: bool) -> Iterator[Way]:
-        """Unseen steps that may come before an event, the fewest first; none, to begin with.
+    def ways(self, start: Way, event: Event, positions: Sequence[int], faults: bool) -> Iterator[Way]:
+        """Yield hidden paths that may precede ``event``, shortest first, beginning with ``start`` itself.
 
-        faults: whether steps of the environment are looked at, rather than those that send messages.
+        If ``faults``, they consist of steps of the environment, otherwise of steps that send messages.
         """
         yield start
-        known, level = {start[1]}, [start]
+        visited, level = {start[1]}, [start]
         for _ in range(1 if faults else MOST):
-            further: list[Way] = []
+            next_level: list[Way] = []
             for moves, before in level:
-                for step in self._steps(before, event, at, faults):
-                    for more, after in self._take(before, step, self.environment | self.links):
-                        if after not in known:
-                            known.add(after)
-                            further.append(([*moves, *more], after))
-                            yield further[-1]
-            level = further
+                for step in self._steps(before, event, positions, faults):
+                    for extra, after in self._take(before, step, self.environment | self.links):
+                        if after not in visited:
+                            visited.add(after)
+                            next_level.append(([*moves, *extra], after))
+                            yield next_level[-1]
+            level = next_level
 
-    def _steps(self, state: State, event: Event, at: Sequence[int], faults: bool) -> Iterator[Step]:
-        """The steps that may have to do with an event: of nobody, of its node, or of who sent the message."""
+    def _steps(self, state: State, event: Event, progress: Sequence[int], faults: bool) -> Iterator[Step]:
+        """Yield the steps that may affect ``event``: global ones, and those of its node or its sender."""
         names = self.told.names.nodes
-        ended = {names[log[-1].node] for log, done in zip(self.logs, at, strict=True) if log and done == len(log)}
+        ended = {names[log[-1].node] for log, done in zip(self.logs, progress, strict=True) if log and done == len(log)}
         node = names[event.node]
-        about = {node, node if event.sender is None else names[event.sender]}
+        involved = {node, node if event.sender is None else names[event.sender]}
         for step in self.told.own:
             actor = self.told.actor(step)
             if step.rule == "crash":
-                is_near = faults and actor in ended
+                is_relevant = faults and actor in ended
             elif step.rule in self.faults:
-                is_near = faults and (actor == node or (actor is None and not isinstance(event.message, dict)))
+                is_relevant = faults and (actor == node or (actor is None and not isinstance(event.message, dict)))
             else:
-                is_near = not faults and step.rule in self.quiet and self.told.may_take_message(event)
-                is_near = is_near and (event.sender is None or actor in about)
-            if is_near:
+                is_relevant = not faults and step.rule in self.quiet and self.told.may_take_message(event)
+                is_relevant = is_relevant and (event.sender is None or actor in involved)
+            if is_relevant:
                 yield step
 
     def missing(self, state: State, event: Event) -> Iterator[Way]:
-        """Steps whose lines may be missing: of the node that an event is about, or of who sent it something."""
+        """Yield steps whose lines may be missing, of the event's node or of its sender."""
         names = self.told.names.nodes
         receipts = [rule for rule in self.told.model.rules if rule.kind is RuleKind.RECEIVE]
         for step in chain(self.told.own, self.told.interpreter.steps(state, receipts)):
             actor = self.told.actor(step)
-            is_near = event.sender is None or actor in (names[event.node], names[event.sender])
-            if actor is None or not is_near or step.rule in self.faults or step.rule in ("crash", "restart"):
+            is_relevant = event.sender is None or actor in (names[event.node], names[event.sender])
+            if actor is None or not is_relevant or step.rule in self.faults or step.rule in ("crash", "restart"):
                 continue
             outcome = self.told.perform(state, step)
             if outcome is not None and outcome.state is not None and outcome.state != state:
                 yield [Move(state, outcome, None, is_missing=True)], outcome.state
 
-    def speak(self, state: State, event: Event, at: Sequence[int]) -> Way:
-        """What a node says unseen before it goes on, if later lines of others speak of it."""
+    def speak(self, state: State, event: Event, positions: Sequence[int]) -> Way:
+        """Take the hidden sending steps of the event's node whose messages other nodes log later."""
         moves: list[Move] = []
         for step in self.told.own:
             if step.rule in self.quiet and self.told.actor(step) == self.told.names.nodes[event.node]:
-                for more, after in self._take(state, step, self.links):
-                    if any(self._is_asked_for(message, state, at) for message in more[0].outcome.sent):
-                        moves, state = [*moves, *more], after
+                for extra, after in self._take(state, step, self.links):
+                    if any(self._is_asked_for(message, state, positions) for message in extra[0].outcome.sent):
+                        moves, state = [*moves, *extra], after
         return moves, state
 
-    def _is_asked_for(self, message: Message, state: State, at: Sequence[int]) -> bool:
-        """Whether a later line may speak of a message that is not on its way already."""
+    def _is_asked_for(self, message: Message, state: State, positions: Sequence[int]) -> bool:
+        """Return whether a later event may receive ``message``, and it is not already in transit."""
         links = self.told.model.networks[message.network]
         table = dict(zip(self.told.model.variables, state, strict=True))[message.network]
-        is_there = message.content in table[links.node.index(message.source)][links.node.index(message.target)]
-        return not is_there and self.is_wanted(message, at)
+        in_transit = message.content in table[links.node.index(message.source)][links.node.index(message.target)]
+        return not in_transit and self.is_wanted(message, positions)
 
-    def double(self, state: State, event: Event, at: Sequence[int]) -> Way:
-        """The message of an event arrives twice, if the network may do so, and a line after it speaks of it again."""
+    def double(self, state: State, event: Event, positions: Sequence[int]) -> Way:
+        """Duplicate the message of ``event`` if the network allows it and a later event may receive it again."""
         moves: list[Move] = []
         for step in list(self.told.interpreter.steps(state, self.doubles)) if self.doubles else ():
             message = self._message(step)
             carries = self.told.model.networks[message.network].carries
-            is_its = message.target == self.told.names.nodes[event.node]
-            is_its = is_its and self.told.is_message(event, message.source, carries, message.content)
-            if is_its and self._is_single(message, state) and self.is_wanted(message, at):
-                for more, after in self._take(state, step, self.environment | self.links):
-                    moves, state = [*moves, *more], after
+            matches = message.target == self.told.names.nodes[event.node]
+            matches = matches and self.told.is_message(event, message.source, carries, message.content)
+            if matches and self._is_single(message, state) and self.is_wanted(message, positions):
+                for extra, after in self._take(state, step, self.environment | self.links):
+                    moves, state = [*moves, *extra], after
         return moves, state
 
     def _is_single(self, message: Message, state: State) -> bool:
-        """Whether a message is on its way once only."""
         links = self.told.model.networks[message.network]
         table = dict(zip(self.told.model.variables, state, strict=True))[message.network]
         link = table[links.node.index(message.source)][links.node.index(message.target)]
         return bool(link.count(message.content) == 1)
 
     def _message(self, step: Step) -> Message:
-        """The message that a link loses or doubles."""
         network = self.told.rules[step.rule].network
         assert network is not None
-        target, source, content = (one.value for one in step.arguments)
+        target, source, content = (argument.value for argument in step.arguments)
         return Message(network, source, target, content)
 
     def settle(self, state: State) -> Way:
-        """The environment mends what it can: links heal, and wrong suspicions are taken back."""
-        made = []
+        """Let the environment recover: heal links and withdraw wrong suspicions."""
+        taken = []
         for step in self.told.own:
             rule = self.told.rules[step.rule]
             if rule.name in self.faults and rule.kind is RuleKind.RULE and rule.timing is not Timing.TICK:
                 for moves, after in self._take(state, step, self.environment):
-                    made += moves
+                    taken += moves
                     state = after
-        return made, state
+        return taken, state
 
     def _take(self, state: State, step: Step, allowed: frozenset[int]) -> Iterator[Way]:
-        """The step, if it is possible and changes something, but only what is allowed."""
+        """Yield the step if it is enabled, changes the state, and changes only ``allowed`` variables."""
         outcome = self.told.perform(state, step)
         if outcome is None or outcome.state is None or outcome.state == state:
             return
@@ -191,22 +187,22 @@ class Unseen:
         if changed <= allowed or step.rule == "crash":
             yield [Move(state, outcome, None)], outcome.state
 
-    def lose_unwanted(self, state: State, at: Sequence[int]) -> Way:
-        """Messages get lost that no later line can speak of."""
-        made: list[Move] = []
+    def lose_unwanted(self, state: State, positions: Sequence[int]) -> Way:
+        """Lose the messages that no later event can receive."""
+        taken: list[Move] = []
         while True:
             for step in self.told.interpreter.steps(state, self.losses):
-                if not self.is_wanted(self._message(step), at):
-                    ways = list(self._take(state, step, self.environment | self.links))
-                    if ways:
-                        made += ways[0][0]
-                        state = ways[0][1]
+                if not self.is_wanted(self._message(step), positions):
+                    paths = list(self._take(state, step, self.environment | self.links))
+                    if paths:
+                        taken += paths[0][0]
+                        state = paths[0][1]
                         break
             else:
-                return made, state
+                return taken, state
 
-    def is_wanted(self, message: Message, at: Sequence[int]) -> bool:
-        """Whether a later line may speak of a message."""
+    def is_wanted(self, message: Message, positions: Sequence[int]) -> bool:
+        """Return whether a later event may receive ``message``."""
         names = self.told.names.nodes
         k = next((k for k, log in enumerate(self.logs) if log and names[log[0].node] == message.target), None)
         if k is None or message.vanished:
@@ -214,8 +210,8 @@ class Unseen:
         if message not in self._last:
             carries = self.told.model.networks[message.network].carries
             fields = zip(carries.names, message.content, strict=True) if isinstance(carries, RecordType) else ()
-            keys = [None, *(one for one in fields if one[0] in self._counters)]
-            places = [place for key in keys for place in self._places[k].get(key, {}).values()]
-            is_about = partial(self.told.is_message, source=message.source, carries=carries, content=message.content)
-            self._last[message] = max((place for place in places if is_about(self.logs[k][place])), default=-1)
-        return self._last[message] >= at[k]
+            keys = [None, *(item for item in fields if item[0] in self._counters)]
+            indexes = [position for key in keys for position in self._places[k].get(key, {}).values()]
+            receives = partial(self.told.is_message, source=message.source, carries=carries, content=message.content)
+            self._last[message] = max((i for i in indexes if receives(self.logs[k][i])), default=-1)
+        return self._last[message] >= positions[k]

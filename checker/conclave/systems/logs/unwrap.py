@@ -1,8 +1,7 @@
-"""The message, the time and the origin inside of a line, whatever wraps it.
+"""Extracts the message, the time and the origin from a log line.
 
-journald, syslog, Docker, Kubernetes and others write something before each line, or put it into a JSON object. What a
-program said is found by its own form: the innermost JSON object that has a message, or else the text as it stands, in
-which formats search. So a format speaks of messages alone.
+journald, syslog, Docker, Kubernetes and others add a prefix to each line or wrap it in a JSON object. The message is
+that of the innermost JSON object that has one, or else the whole text. Formats thus never deal with wrappers.
 """
 
 from __future__ import annotations
@@ -30,36 +29,35 @@ TIME = re.compile(
     r"|\b[IWEF](?P<klog_month>\d\d)(?P<klog_day>\d\d) "
     r"|(?<![\d:.]))" + _CLOCK
 )
-"""A time as programs write it: 2026-12-24T11:28:08.34Z, 2026/12/24 11:28:08, Dec 24 11:28:08, 24 Dec 2026 11:28:08.340,
-I1224 11:28:08.340, or 11:28:08.340."""
+"""Matches 2026-12-24T11:28:08.34Z, 2026/12/24 11:28:08, Dec 24 11:28:08, 24 Dec 2026 11:28:08.340, I1224 11:28:08.340,
+and 11:28:08.340.
+"""
 
 NO_YEAR = 1972
-"""Where logs do not tell the year, it is one that has February 29."""
+"""A leap year, so that February 29 is valid."""
 
 MESSAGES = ("msg", "message", "MESSAGE", "log", "line", "@message")
-"""Under which key an object may hold what a program said, or the line that it wrote."""
 
 OF_PROGRAMS = {"node", "msg", "@level"}
-"""Keys of objects that a program wrote itself: what they hold beside the message belongs to it."""
+"""Keys that mark an object as the program's own output rather than a wrapper."""
 
 TIMES = ("ts", "t", "time", "timestamp", "@timestamp")
 ORIGINS = ("_HOSTNAME", "host", "pod", "container_name")
 _decode = json.JSONDecoder().raw_decode
 
 PROCESS = re.compile(r"\b\d+:[A-Z]\s*$|^\s*\[\d+\]\s*$")
-"""As Redis begins its lines; a server that was restarted has another number."""
+"""The process ID with which Redis begins its lines. It changes at a restart."""
 
 
 def unwrap(file: str, number: int, text: str) -> Line:
-    """A line of a file with its message."""
-    found = _object(text)
-    if found is None:
+    embedded = _object(text)
+    if embedded is None:
         seconds, clock, origin = _time(text)
         return Line(file, number, text, text, seconds, clock, origin, broken='{"' in text and _is_cut(text))
-    before, fields = found
-    outer_time, outer_clock, origin = _time(before)
+    prefix, fields = embedded
+    outer_time, outer_clock, origin = _time(prefix)
     if not origin and not outer_clock:
-        origin = _origin(before)
+        origin = _origin(prefix)
     if not origin:
         origin = next((str(fields[key]) for key in ORIGINS if fields.get(key)), "")
     seconds, clock = _told_time(fields)
@@ -77,21 +75,20 @@ def unwrap(file: str, number: int, text: str) -> Line:
 
 
 def _object(text: str) -> tuple[str, dict[str, Any]] | None:
-    """The first JSON object in a line that holds a message or a step, and what stands before it."""
-    place = text.find("{")
-    while place >= 0:
+    """Return the prefix and the first JSON object of a line that holds a message or a step."""
+    start = text.find("{")
+    while start >= 0:
         try:
-            found, _ = _decode(text, place)
+            value, _ = _decode(text, start)
         except ValueError:
-            found = None
-        if isinstance(found, dict) and ("node" in found or any(isinstance(found.get(key), str) for key in MESSAGES)):
-            return text[:place], found
-        place = text.find("{", place + 1)
+            value = None
+        if isinstance(value, dict) and ("node" in value or any(isinstance(value.get(key), str) for key in MESSAGES)):
+            return text[:start], value
+        start = text.find("{", start + 1)
     return None
 
 
 def _is_cut(text: str) -> bool:
-    """Whether a line holds an object with a message that cannot be read: half of it may be missing."""
     try:
         _decode(text, text.index('{"'))
     except ValueError:
@@ -100,57 +97,57 @@ def _is_cut(text: str) -> bool:
 
 
 def _told_time(fields: Mapping[str, Any]) -> tuple[float, str]:
-    """The time that an object tells: as text, as seconds since 1970, or as MongoDB writes it."""
-    told = next((fields[key] for key in TIMES if key in fields), None)
-    if isinstance(told, Mapping):
-        told = told.get("$date")
-    if isinstance(told, str):
-        seconds, clock, _ = _time(told)
+    """Parse an object's timestamp: text, seconds since 1970, or MongoDB's ``$date``."""
+    stamp = next((fields[key] for key in TIMES if key in fields), None)
+    if isinstance(stamp, Mapping):
+        stamp = stamp.get("$date")
+    if isinstance(stamp, str):
+        seconds, clock, _ = _time(stamp)
         return seconds, clock
-    if told is None and str(fields.get("__REALTIME_TIMESTAMP", "")).isdigit():  # journald: microseconds
-        told = int(fields["__REALTIME_TIMESTAMP"]) / 1e6
-    if isinstance(told, int | float) and not isinstance(told, bool) and 0 <= told < 1e11:
-        return float(told), datetime.fromtimestamp(told, UTC).strftime("%H:%M:%S.%f")[:-3]
+    if stamp is None and str(fields.get("__REALTIME_TIMESTAMP", "")).isdigit():  # journald: microseconds
+        stamp = int(fields["__REALTIME_TIMESTAMP"]) / 1e6
+    if isinstance(stamp, int | float) and not isinstance(stamp, bool) and 0 <= stamp < 1e11:
+        return float(stamp), datetime.fromtimestamp(stamp, UTC).strftime("%H:%M:%S.%f")[:-3]
     return 0, ""
 
 
 def _time(text: str) -> tuple[float, str, str]:
-    """The time of a line in seconds, as it is written there, and what stands before the first time.
+    """Return a line's time in seconds, its clock time as written, and its origin.
 
-    What wraps a line has its own time. That of the program is the last one, and often the finest.
+    Wrappers add timestamps of their own. The program's is the last one, and often the most precise.
     """
-    found = list(TIME.finditer(text, 0, 300))
-    if not found:
+    matches = list(TIME.finditer(text, 0, 300))
+    if not matches:
         return 0, "", ""
-    best = max(found, key=lambda one: (one["year"] is not None, len(one["clock"]) > 8, one.start()))
-    first = found[0]
-    rest = text[first.end() :] if first["name"] else ""  # syslog: the host stands behind the time
+    best = max(matches, key=lambda match: (match["year"] is not None, len(match["clock"]) > 8, match.start()))
+    first = matches[0]
+    rest = text[first.end() :] if first["name"] else ""  # in syslog, the host follows the time
     origin = _origin(text[: first.start()]) or " ".join(re.split(r"[\[:]", rest.strip(), maxsplit=1)[0].split()[:2])
     return _seconds(best), best["clock"].replace(",", "."), origin
 
 
 def _origin(text: str) -> str:
-    """Who wrote a line, by what stands before it; braces, bars and the number of a process are no part of that."""
+    """Strip brackets, bars and the process ID from a line's prefix."""
     return PROCESS.sub("", text).strip(" \t|[](){}-\"'")
 
 
-def _seconds(found: re.Match[str]) -> float:
-    month = found["name"] or found["second_name"]
-    year = int(found["year"] or found["name_year"] or found["third_year"] or NO_YEAR)
-    number = MONTHS[month] if month else int(found["month"] or found["klog_month"] or 1)
-    day = int(found["day"] or found["name_day"] or found["first_day"] or found["klog_day"] or 1)
-    hours, minutes, rest = found["clock"].replace(",", ".").split(":")
-    return _day(year, number, day, found["zone"] or "") + 3600 * int(hours) + 60 * int(minutes) + float(rest)
+def _seconds(match: re.Match[str]) -> float:
+    month = match["name"] or match["second_name"]
+    year = int(match["year"] or match["name_year"] or match["third_year"] or NO_YEAR)
+    number = MONTHS[month] if month else int(match["month"] or match["klog_month"] or 1)
+    day = int(match["day"] or match["name_day"] or match["first_day"] or match["klog_day"] or 1)
+    hours, minutes, rest = match["clock"].replace(",", ".").split(":")
+    return _day(year, number, day, match["zone"] or "") + 3600 * int(hours) + 60 * int(minutes) + float(rest)
 
 
 @lru_cache
 def _day(year: int, month: int, day: int, zone: str) -> float:
-    """When a day begins, in seconds; 0 for a day that does not exist."""
-    of: timezone = UTC
+    """Return the timestamp at which a day begins; 0 for an invalid date."""
+    tzinfo: timezone = UTC
     if zone not in ("", "Z"):
-        by = timedelta(hours=int(zone[1:3]), minutes=int(zone[-2:]))
-        of = timezone(-by if zone[0] == "-" else by)
+        offset = timedelta(hours=int(zone[1:3]), minutes=int(zone[-2:]))
+        tzinfo = timezone(-offset if zone[0] == "-" else offset)
     try:
-        return datetime(year, month, day, tzinfo=of).timestamp()
+        return datetime(year, month, day, tzinfo=tzinfo).timestamp()
     except ValueError:
         return 0

@@ -47,7 +47,7 @@ def test_logs_may_begin_in_the_middle(tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize("is_wrapped", [False, True])
-def test_a_log_of_json_objects_does_not_tell_whose_it_is(tmp_path: Path, is_wrapped: bool) -> None:
+def test_json_logs_do_not_name_their_writer(tmp_path: Path, is_wrapped: bool) -> None:
     for path in (LOGS / "consul").glob("*.log"):
         lines = map(as_json, path.read_text().splitlines())
         (tmp_path / path.name).write_text("".join(by_docker(line) if is_wrapped else line for line in lines))

@@ -1,4 +1,4 @@
-"""What the lines of etcd say, for the rules of an election."""
+"""Extracts acts from the logs of etcd."""
 
 from __future__ import annotations
 
@@ -9,107 +9,107 @@ from conclave.systems.logs.elections import SILENT
 from conclave.systems.logs.format import Found, Members
 
 OF_LEADERS = ("MsgVote", "MsgApp", "MsgHeartbeat", "MsgSnap")
-"""After other messages with a higher term, versions up to 3.2 call the sender their leader."""
+"""After any other message with a higher term, etcd up to 3.2 wrongly logs the sender as its leader."""
 
 
 def evidence(members: Members) -> Evidence:
-    """The acts of all members. Lines of a kind that no log has may have been filtered out."""
+    """Return the acts of all members. A kind of line that no log contains may have been filtered out."""
     kinds = {line.name for line in members.lines}
     shown_by = {Does.VOTE: {"ask", "request"}, Does.STAND: {"candidate"}, Does.WIN: {"candidate", "leader"}}
-    roles = {one.get("role") for one in members.told}
-    always = frozenset(does for does, names in shown_by.items() if names & (kinds if does is Does.VOTE else roles))
-    return Evidence({name: list(_acts(name, lines)) for name, lines in members.found.items()}, always=always)
+    roles = {fields.get("role") for fields in members.told}
+    always = frozenset(kind for kind, names in shown_by.items() if names & (kinds if kind is Does.VOTE else roles))
+    return Evidence({name: list(_acts(name, entries)) for name, entries in members.found.items()}, always=always)
 
 
-def _acts(name: str, lines: Sequence[Found]) -> Iterator[Act]:
-    counts = any(one.name == "vote" for one in lines)
+def _acts(name: str, entries: Sequence[Found]) -> Iterator[Act]:
+    logs_votes = any(entry.name == "vote" for entry in entries)
     asked: set[str] = set()
     voted: tuple[int, str] | None = None
     no_leader: tuple[int, str] | None = None
     role = ""
-    for one, following in zip(lines, [*lines[1:], None], strict=True):
-        line, told, sender = one.line, one.told, one.told.get("sender")
-        if one.name == "members":
-            asked &= set(told["voters"].split())
-        elif one.name == "quorum":
-            yield Act(Does.SIZE, line, needed=int(told["needed"]))
-        elif one.name in ("lose_quorum", "hand_over"):
-            yield Act(Does.IMPLY, line, why="lost its majority" if one.name == "lose_quorum" else "handed over")
-        if not told.get("term") or (one.name == "role" and following is not None and following.name == "start"):
+    for entry, following in zip(entries, [*entries[1:], None], strict=True):
+        line, fields, sender = entry.line, entry.told, entry.told.get("sender")
+        if entry.name == "members":
+            asked &= set(fields["voters"].split())
+        elif entry.name == "quorum":
+            yield Act(Does.SIZE, line, needed=int(fields["needed"]))
+        elif entry.name in ("lose_quorum", "hand_over"):
+            yield Act(Does.IMPLY, line, why="lost its majority" if entry.name == "lose_quorum" else "handed over")
+        if not fields.get("term") or (entry.name == "role" and following is not None and following.name == "start"):
             continue
-        term, is_trial = int(told["term"]), "PreVote" in (told.get("kind") or "")
-        if one.name == "start" or (one.name == "role" and term == 0):
+        term, is_pre_vote = int(fields["term"]), "PreVote" in (fields.get("kind") or "")
+        if entry.name == "start" or (entry.name == "role" and term == 0):
             yield Act(Does.START, line, term)
             role, voted = "", None
             continue
-        if one.name == "higher":
-            yield Act(Does.TERM, line, int(told["old"]))
-            no_leader = None if told["kind"] in OF_LEADERS else (term, told["sender"])
-            did = "stood" if told["kind"] == "MsgVote" else "led" if told["kind"] in OF_LEADERS else "was"
-            yield Act(Does.QUIT, line, other=sender, why=f"{sender} {did} in term {term}")
-        if former := told.get("former") or (told["leader"] if one.name == "no_leader" else None):
+        if entry.name == "higher":
+            yield Act(Does.TERM, line, int(fields["old"]))
+            no_leader = None if fields["kind"] in OF_LEADERS else (term, fields["sender"])
+            verb = "stood" if fields["kind"] == "MsgVote" else "led" if fields["kind"] in OF_LEADERS else "was"
+            yield Act(Does.QUIT, line, other=sender, why=f"{sender} {verb} in term {term}")
+        if former := fields.get("former") or (fields["leader"] if entry.name == "no_leader" else None):
             yield Act(Does.IMPLY, line, term, former, why="stepped down" if former == name else "")
-        if one.name == "role" and (role, told["role"]) == ("pre-candidate", "candidate"):
+        if entry.name == "role" and (role, fields["role"]) == ("pre-candidate", "candidate"):
             yield Act(Does.WIN, line, term, is_trial=True, voters=len(asked) + 1)
         yield Act(Does.TERM, line, term)
-        match one.name:
+        match entry.name:
             case "take_over":
                 yield Act(Does.IMPLY, line, term, sender)
             case "time_out":
                 role = ""
             case "role":
-                role = told["role"]
+                role = fields["role"]
                 if role == "leader":
                     yield Act(Does.WIN, line, term, voters=len(asked) + 1)
                 elif role == "follower":
                     yield Act(Does.QUIT, line, why="it became a follower")
                 else:
-                    is_trial = role == "pre-candidate"
-                    yield Act(Does.STAND, line, term + is_trial, is_trial=is_trial, is_whole=counts)
+                    is_pre_vote = role == "pre-candidate"
+                    yield Act(Does.STAND, line, term + is_pre_vote, is_trial=is_pre_vote, is_whole=logs_votes)
                 if role == "candidate":
                     voted = term, name
                     yield Act(Does.VOTE, line, term, name)
                 asked = set()
             case "ask":
-                asked.add(told["target"])
-                yield Act(Does.MISS, line, term, told["target"], voters=len(asked) + 1, why=SILENT)
+                asked.add(fields["target"])
+                yield Act(Does.MISS, line, term, fields["target"], voters=len(asked) + 1, why=SILENT)
             case "vote":
-                yield Act(Does.COUNT, line, term, sender, is_trial)
+                yield Act(Does.COUNT, line, term, sender, is_pre_vote)
             case "refusal":
                 yield Act(Does.MISS, line, term, sender, why="refused")
             case "request":
-                if told["vote"] != "0" and voted != (term, told["vote"]):
-                    yield Act(Does.VOTE, line, term, told["vote"])
-                answer = _answer(one, term, is_trial)
-                voted = (term, told["sender"] if answer.does is Does.VOTE and not is_trial else told["vote"])
+                if fields["vote"] != "0" and voted != (term, fields["vote"]):
+                    yield Act(Does.VOTE, line, term, fields["vote"])
+                answer = _answer(entry, term, is_pre_vote)
+                voted = (term, fields["sender"] if answer.does is Does.VOTE and not is_pre_vote else fields["vote"])
                 yield answer
-            case "leader" if no_leader != (term, told["leader"]):
-                yield Act(Does.FOLLOW, line, term, told["leader"])
+            case "leader" if no_leader != (term, fields["leader"]):
+                yield Act(Does.FOLLOW, line, term, fields["leader"])
 
 
-def _answer(found: Found, term: int, is_trial: bool) -> Act:
-    """The answer to a request for a vote. The line tells the term of the voter, which a pre-vote is not about."""
-    told = found.told
-    own, its = ((int(told[f"{whose}logterm"]), int(told[f"{whose}index"])) for whose in ("", "its_"))
-    about = None if is_trial or told["what"] == "ignored" else term
-    if told["what"] in ("cast", "voted"):
-        return Act(Does.VOTE, found.line, about, told["sender"], is_trial, own=own, its=its)
-    if told["what"] == "ignored":
+def _answer(entry: Found, term: int, is_pre_vote: bool) -> Act:
+    """Return the act for a response to a vote request. The logged term is the voter's, not that of a pre-vote."""
+    fields = entry.told
+    ours, theirs = ((int(fields[f"{prefix}logterm"]), int(fields[f"{prefix}index"])) for prefix in ("", "its_"))
+    vote_term = None if is_pre_vote or fields["what"] == "ignored" else term
+    if fields["what"] in ("cast", "voted"):
+        return Act(Does.VOTE, entry.line, vote_term, fields["sender"], is_pre_vote, own=ours, its=theirs)
+    if fields["what"] == "ignored":
         why = "it hears from a leader"
-    elif its < own:
+    elif theirs < ours:
         why = "its log is newer"
-    elif is_trial:
+    elif is_pre_vote:
         why = "it is in a later term"
     else:
-        why = "it follows a leader" if told["vote"] == "0" else f"it has voted for {told['vote']}"
-    return Act(Does.REFUSE, found.line, about, told["sender"], is_trial, why=why)
+        why = "it follows a leader" if fields["vote"] == "0" else f"it has voted for {fields['vote']}"
+    return Act(Does.REFUSE, entry.line, vote_term, fields["sender"], is_pre_vote, why=why)
 
 
 def clusters(members: Members) -> list[list[str]]:
-    """The members with logs, in groups that never speak of each other."""
+    """Partition the members with logs into groups that never mention each other."""
     groups: list[set[str]] = []
-    for name, lines in members.found.items():
+    for name, entries in members.found.items():
         keys = ("sender", "leader", "target", "voters")
-        own = {name, *(other for one in lines for key in keys for other in (one.told.get(key) or "").split())}
-        groups = [*(one for one in groups if not one & own), own.union(*(one for one in groups if one & own))]
-    return [sorted(one & set(members.found)) for one in groups if len(one) > 1]
+        linked = {name, *(peer for entry in entries for key in keys for peer in (entry.told.get(key) or "").split())}
+        groups = [*(g for g in groups if not g & linked), linked.union(*(g for g in groups if g & linked))]
+    return [sorted(group & set(members.found)) for group in groups if len(group) > 1]

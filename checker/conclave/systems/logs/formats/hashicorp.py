@@ -1,8 +1,8 @@
-"""The log of Consul and Nomad as steps of ``models/raft.py``, at any level.
+"""Parses the logs of Consul and Nomad, at any level, into steps of ``models/raft.py``.
 
-Votes leave no line at the voter: a winner tells how many it got, and members that can have given them are chosen. Nor
-does a follower tell its term or its leader when they change: it takes those steps before the next line that names one.
-A pre-vote binds nobody, so that the election begins when it is won.
+Voters do not log their votes. The winner logs its tally, and the parser picks members that can have voted. Followers do
+not log changes of term or leader, so these steps are inferred before the next line that names either. A pre-vote is not
+binding, so the election begins when the pre-vote is won.
 """
 
 from __future__ import annotations
@@ -21,10 +21,9 @@ from conclave.systems.logs.raft_member import RAFT, RULES, RaftMember
 from conclave.systems.logs.telling import logs_of
 
 LATE = 1.0
-"""So many seconds a message may take, or clocks be apart."""
+"""Allowance for message delay and clock skew."""
 
 MOST_VOTES = 8
-"""No cluster is so large that a leader needs more."""
 
 TIME_OUTS = ("time_out", "try_again")
 DEBUG_LINES = ("ask", "needs", "granted", "denied")
@@ -32,7 +31,7 @@ DEBUG_LINES = ("ask", "needs", "granted", "denied")
 
 @dataclass(frozen=True)
 class _Win:
-    """An election that was won. unreachable: who got no request for a vote."""
+    """A won election. ``unreachable`` holds the members that received no vote request."""
 
     name: str
     term: int
@@ -42,8 +41,6 @@ class _Win:
 
 
 class _Member(RaftMember):
-    """Makes steps of the lines of one member."""
-
     ignored = (
         "configure",
         "no_answer",
@@ -61,32 +58,31 @@ class _Member(RaftMember):
         super().__init__(name, cluster.names)
         self.cluster = cluster
         self.last_leader = ""
-        """Who led before the member timed out."""
+        """The leader before the member timed out."""
         self.is_time_out = True
-        """Whether the last line told why the member stands: else, the leader has handed over to it."""
+        """Whether the next candidacy follows a timeout rather than a leadership transfer."""
         self.gives_up = ""
-        """Why a leader will step down."""
         self.has_raced = False
-        """Whether it follows in the term of its election or in the one before: which of them is not known."""
-        self.to_vote = sorted(cluster.votes_of.get(name, ()), key=lambda one: -one.term)
-        """The elections in which it has yet to vote; the next one last."""
+        """Whether it is unknown if the member follows in the term of its candidacy or in the previous one."""
+        self.to_vote = sorted(cluster.votes_of.get(name, ()), key=lambda win: -win.term)
+        """The elections in which it has yet to vote, latest first."""
         self.latest: float = inf
-        """The next term that one of its lines tells."""
+        """The next term that its log mentions."""
 
     def read(self, lines: Sequence[Found]) -> None:
-        latest: list[float] = [inf]
-        for one in reversed(lines):
-            latest.append(inf if one.name == "start" and one.told["index"] == "0" else _term_before(one, latest[-1]))
-        for one, term in zip(lines, reversed(latest), strict=False):
-            self.found, self.latest = one, term
-            if not self.steps and one.name not in ("start", "stop"):
+        next_terms: list[float] = [inf]
+        for e in reversed(lines):
+            next_terms.append(inf if e.name == "start" and e.told["index"] == "0" else _term_before(e, next_terms[-1]))
+        for entry, term in zip(lines, reversed(next_terms), strict=False):
+            self.found, self.latest = entry, term
+            if not self.steps and entry.name not in ("start", "stop"):
                 self.seen()
-            self.interpret(one)
-            self.has_told_role |= one.name in ("start", "follow", "stand")
+            self.interpret(entry)
+            self.has_told_role |= entry.name in ("start", "follow", "stand")
         self.vote(inf)
 
     def infer(self, sender: str, kind: str, term: int, line: Line) -> Event:
-        """The member has got a message, of which its log has no line."""
+        """Add the unlogged receipt of a message."""
         event = Event(self.name, RULES.get(kind, "on_answer"), sender, {"kind": kind, "term": term}, time=line.time)
         event.lines, event.is_inferred = [line], True
         self.steps.append(event)
@@ -94,13 +90,12 @@ class _Member(RaftMember):
         return event
 
     def vote(self, until: float) -> None:
-        """The member casts its votes up to a term."""
         while self.to_vote and self.to_vote[-1].term <= until:
             win = self.to_vote.pop()
             self.infer(win.name, "VOTE", win.term, win.line).sent = {"kind": "VOTE_RESP"}
 
     def reach(self, term: int) -> None:
-        """The member was in a term when it wrote the line. Anybody may have told it of that term."""
+        """Advance the member to ``term``, which it may have learned from anyone."""
         self.vote(term)
         if term < self.term and self.has_raced:
             self.seen().given.update(term=term, voted_for=None)
@@ -110,13 +105,12 @@ class _Member(RaftMember):
         self.term, self.has_raced = term, False
 
     def follows(self, leader: str) -> None:
-        """The member names its leader."""
         if leader == self.leader and self.role == "FOLLOWER":
             return
         term = self.cluster.term_of(leader, self.found.line.time, self.term, self.latest)
         may_race = self.stood == self.term and self.role != "LEADER"
-        if term is None and may_race and any(one.term < self.term for one in self.cluster.wins.get(leader, ())[:1]):
-            self.has_raced = True  # a heartbeat of the leader before has arrived while it became a candidate
+        if term is None and may_race and any(win.term < self.term for win in self.cluster.wins.get(leader, ())[:1]):
+            self.has_raced = True  # the previous leader's heartbeat arrived while it became a candidate
             return
         self.vote(term or self.term)
         event = self.infer(leader, "APP", term or self.term, self.found.line)
@@ -124,17 +118,17 @@ class _Member(RaftMember):
         self.leader = leader
 
     def join_as_leader(self) -> None:
-        """The log begins while the member leads."""
+        """Initialize the state of a member whose log begins while it leads."""
         if not self.role:
             self.seen().given.update(role="LEADER", leader=self.name, term=self.term)
             self.role = "LEADER"
 
-    def on_start(self, told: Told) -> None:
-        is_new = told["index"] == "0"
+    def on_start(self, fields: Told) -> None:
+        is_new = fields["index"] == "0"
         if self.steps:
             self.end(RESTARTED)
             if is_new:
-                self.vote(max((one.term for one in self.to_vote if one.line.time < self.found.line.time), default=0))
+                self.vote(max((win.term for win in self.to_vote if win.line.time < self.found.line.time), default=0))
             self.begin("crash")
             self.begin("restart")
         else:
@@ -145,26 +139,26 @@ class _Member(RaftMember):
         self.tell(What.STARTS, 0, "" if is_new else "again")
         self.role, self.leader, self.is_time_out = "FOLLOWER", None, False
 
-    def on_follow(self, told: Told) -> None:
-        """A leader or a candidate gives up. A line before may have told why; else, it has heard of a later term."""
+    def on_follow(self, fields: Told) -> None:
+        """Handle stepping down. Unless an earlier line gave a reason, the member saw a higher term."""
         if self.role == "LEADER":
             self.time_out(had={"role": "LEADER"}, has={"role": "FOLLOWER"})
         else:
             self.seen()
         self.end(self.gives_up or "heard of a later term")
         self.role, self.leader, self.gives_up, self.is_time_out = "FOLLOWER", None, "", False
-        if told["leader"] not in ("", self.name):
-            self.follows(told["leader"])
+        if fields["leader"] not in ("", self.name):
+            self.follows(fields["leader"])
         self.tell(What.GIVES_UP, self.term)
 
-    def on_time_out(self, told: Told) -> None:
-        self.last_leader, self.is_time_out = told.get("leader", "") if self.found.name == "time_out" else "", True
+    def on_time_out(self, fields: Told) -> None:
+        self.last_leader, self.is_time_out = fields.get("leader", "") if self.found.name == "time_out" else "", True
 
     on_try_again = on_time_out
 
-    def on_stand(self, told: Told) -> None:
-        """With pre-votes, the member asks first, unless the leader has handed over to it."""
-        term, time = int(told["term"]), self.found.line.time
+    def on_stand(self, fields: Told) -> None:
+        """Handle a candidacy, which starts with a pre-vote if enabled, except after a leadership transfer."""
+        term, time = int(fields["term"]), self.found.line.time
         self.tell(What.SEEKS, term, "" if self.is_time_out else f"{self.cluster.leader_at(time)} handed over")
         if self.last_leader not in ("", self.name):
             self.leader = None  # it may have won again since
@@ -177,11 +171,10 @@ class _Member(RaftMember):
             self.stand(term)
         self.last_leader, self.is_time_out = "", False
 
-    def on_would_win(self, told: Told) -> None:
-        self.stand(int(told["term"]))
+    def on_would_win(self, fields: Told) -> None:
+        self.stand(int(fields["term"]))
 
     def stand(self, term: int) -> None:
-        """The member begins a new term."""
         self.reach(term - 1)
         win = self.cluster.won.get((self.name, term))
         voters = self.cluster.size if win is None else self.cluster.voters_at(win)
@@ -189,8 +182,8 @@ class _Member(RaftMember):
         self.role, self.term, self.leader = "CANDIDATE", term, None
         self.stood = term
 
-    def on_win(self, told: Told) -> None:
-        """A vote for each but the member's own."""
+    def on_win(self, fields: Told) -> None:
+        """Infer the receipt of each vote except the member's own."""
         win = self.cluster.at.get(self.found.line)
         if win is None:
             self.role = self.role if self.has_told_role else ""
@@ -207,159 +200,153 @@ class _Member(RaftMember):
 
     has_told_role = False
     told_term = 0
-    """The term of its last election, if a line tells it."""
+    """The term of its last victory, if logged."""
 
-    def on_lead(self, told: Told) -> None:
+    def on_lead(self, fields: Told) -> None:
         self.join_as_leader()
         self.seen().had["role"] = "LEADER"
         self.gives_up, self.leads = "", True
         self.tell(What.LEADS, self.told_term)
 
-    def on_refuse(self, told: Told) -> None:
-        """The member names its leader."""
-        if told["leader"] == self.name:
+    def on_refuse(self, fields: Told) -> None:
+        """Handle a refused vote; the line names the member's leader."""
+        if fields["leader"] == self.name:
             self.join_as_leader()
             self.seen().had["role"] = "LEADER"
         else:
-            self.follows(told["leader"])
+            self.follows(fields["leader"])
             self.seen()
 
-    def on_has_voted(self, told: Told) -> None:
-        self.reach(int(told["term"]))
+    def on_has_voted(self, fields: Told) -> None:
+        self.reach(int(fields["term"]))
         self.seen().had["term"] = self.term
 
-    def on_lose_quorum(self, told: Told) -> None:
-        """A leader steps down in its term."""
+    def on_lose_quorum(self, fields: Told) -> None:
         self.join_as_leader()
         if self.role == "LEADER":
             self.gives_up = STEPS_DOWN[self.found.name]
 
     on_stale = on_leave = on_lose_quorum
 
-    def on_stop(self, told: Told) -> None:
+    def on_stop(self, fields: Told) -> None:
         self.end("was stopped")
 
 
 class _Cluster:
-    """What the lines of all members tell together."""
-
     def __init__(self, members: Members) -> None:
-        found = members.found
-        lines = members.lines
-        self.asks_first = _asks_first(lines)
-        """Whether members hold pre-votes; None if no line tells."""
-        self.wins = {name: list(_wins(name, own)) for name, own in found.items()}
+        by_member = members.found
+        entries = members.lines
+        self.asks_first = _asks_first(entries)
+        """None if no line shows whether pre-votes are enabled."""
+        self.wins = {name: list(_wins(name, log)) for name, log in by_member.items()}
         self.at = {win.line: win for wins in self.wins.values() for win in wins}
         self.won = {(win.name, win.term): win for win in self.at.values()}
         quorum = min(max((win.tally for win in self.at.values()), default=1), MOST_VOTES)
-        self.names = [*found, *members.missing]
+        self.names = [*by_member, *members.missing]
         self.silent = [f"{UNNAMED}{k + 1}" for k in range(len(self.names), 2 * quorum - 1)]
-        """Members that no line names: there have to be more to elect a leader."""
+        """Members that no line names, but that the tallies imply."""
         self.names += self.silent
         self.size = len(self.names)
-        is_new = all(own[0].name == "start" and own[0].told["index"] == "0" for own in found.values())
-        self.is_whole = is_new and self.size == len(found)
-        """Whether all members have logs that begin with the cluster."""
-        self.sought = {int(one.told["term"]) for one in lines if one.name == "stand"}
-        self.sizes = sorted((one.line.time, len(one.told["voters"].split())) for one in lines if one.told.get("voters"))
+        is_new = all(log[0].name == "start" and log[0].told["index"] == "0" for log in by_member.values())
+        self.is_whole = is_new and self.size == len(by_member)
+        """Whether every member has a log that begins when the cluster is created."""
+        self.sought = {int(entry.told["term"]) for entry in entries if entry.name == "stand"}
+        self.sizes = sorted((e.line.time, len(e.told["voters"].split())) for e in entries if e.told.get("voters"))
         self.terms = {
-            name: [(one.line.time, term) for one in own if (term := _term_before(one, inf)) < inf]
-            for name, own in found.items()
+            name: [(entry.line.time, term) for entry in log if (term := _term_before(entry, inf)) < inf]
+            for name, log in by_member.items()
         }
-        self.led = sorted((one.line.time, name) for name, own in found.items() for one in own if one.name == "lead")
-        self.stood = {(name, term) for name, own in found.items() for term in self._stood(own)} | set(self.won)
+        self.led = sorted((e.line.time, name) for name, log in by_member.items() for e in log if e.name == "lead")
+        self.stood = {(name, term) for name, log in by_member.items() for term in self._stood(log)} | set(self.won)
         self.voters_of = {win: self._voters(win, members) for win in self.at.values()}
         self.votes_of: dict[str, list[_Win]] = {}
         for win, voters in self.voters_of.items():
             for voter in voters:
                 self.votes_of.setdefault(voter, []).append(win)
 
-    def _stood(self, lines: Sequence[Found]) -> Iterator[int]:
-        """The terms in which a member has voted for itself."""
-        is_time_out = True
-        for one in lines:
-            if one.name == "would_win" or (one.name == "stand" and not (is_time_out and self.asks_first is not False)):
-                yield int(one.told["term"])
-            if one.name in (*TIME_OUTS, "stand", "follow", "start"):
-                is_time_out = one.name in TIME_OUTS
+    def _stood(self, entries: Sequence[Found]) -> Iterator[int]:
+        timed_out = True
+        for e in entries:
+            if e.name == "would_win" or (e.name == "stand" and not (timed_out and self.asks_first is not False)):
+                yield int(e.told["term"])
+            if e.name in (*TIME_OUTS, "stand", "follow", "start"):
+                timed_out = e.name in TIME_OUTS
 
     def _voters(self, win: _Win, members: Members) -> list[str]:
-        """Members that can have voted for a winner. One that tells of an earlier term afterwards hardly has."""
+        """Pick plausible voters for ``win``. A member that later logs an earlier term is the last choice."""
 
-        def doubt(name: str) -> tuple[bool, bool]:
-            told = self.terms.get(name, [])
-            place = bisect_right(told, (win.line.time, inf))
-            return place < len(told) and told[place][1] < win.term, name in members.down
+        def implausibility(name: str) -> tuple[bool, bool]:
+            terms = self.terms.get(name, [])
+            index = bisect_right(terms, (win.line.time, inf))
+            return index < len(terms) and terms[index][1] < win.term, name in members.down
 
-        possible = [name for name in self.names if (name, win.term) not in self.stood and name not in win.unreachable]
-        return sorted(possible, key=doubt)[: max(win.tally - 1, 0)]
+        eligible = [name for name in self.names if (name, win.term) not in self.stood and name not in win.unreachable]
+        return sorted(eligible, key=implausibility)[: max(win.tally - 1, 0)]
 
     def has_begun(self, term: int) -> bool:
-        """Whether a member has stood in a term, or can have done so without a line in these logs."""
+        """Return whether some member was a candidate in ``term``, or may have been without a line."""
         return term in self.sought or not self.is_whole
 
-    def term_of(self, leader: str, time: float, least: int, most: float) -> int | None:
-        """The term of a leader that a line names: the last one between two terms that it had won by then."""
+    def term_of(self, leader: str, time: float, min_term: int, max_term: float) -> int | None:
+        """Return the last term within the bounds that ``leader`` had won by ``time``."""
         wins = self.wins.get(leader, [])
         first, end = (
-            bisect_left(wins, least, key=lambda one: one.term),
-            bisect_right(wins, most, key=lambda one: one.term),
+            bisect_left(wins, min_term, key=lambda win: win.term),
+            bisect_right(wins, max_term, key=lambda win: win.term),
         )
         if first >= end:
             return None
-        place = bisect_right(wins, time + LATE, first, end, key=lambda one: one.line.time)
-        if place == first and not self.is_whole and least < wins[first].term - 1:
+        index = bisect_right(wins, time + LATE, first, end, key=lambda win: win.line.time)
+        if index == first and not self.is_whole and min_term < wins[first].term - 1:
             return None  # it may have led before the logs begin
-        return wins[max(place - 1, first)].term
+        return wins[max(index - 1, first)].term
 
     def leader_at(self, time: float) -> str:
-        """Who has last begun to lead."""
-        place = bisect_left(self.led, (time, ""))
-        return self.led[place - 1][1] if place else "the leader"
+        index = bisect_left(self.led, (time, ""))
+        return self.led[index - 1][1] if index else "the leader"
 
     def voters_at(self, win: _Win) -> int:
-        """How many members voted when a leader won. Only leaders tell when that changes."""
-        place = bisect_right(self.sizes, (win.line.time, inf))
-        size = self.sizes[place - 1][1] if place else self.size
+        """Return the number of voters at ``win``. Only leaders log configuration changes."""
+        index = bisect_right(self.sizes, (win.line.time, inf))
+        size = self.sizes[index - 1][1] if index else self.size
         return min(2 * win.tally - 1 if size // 2 + 1 != win.tally > 1 else size, self.size)
 
 
-def _term_before(found: Found, otherwise: float) -> float:
-    """The term of a member when it wrote a line, if the line tells it."""
-    if found.name in ("stand", "would_win", "has_voted") or (found.name == "win" and "term" in found.told):
-        return int(found.told["term"]) - (found.name != "has_voted")
-    return otherwise
+def _term_before(entry: Found, default: float) -> float:
+    """Return the member's term when it wrote the line, or ``default`` if the line does not show it."""
+    if entry.name in ("stand", "would_win", "has_voted") or (entry.name == "win" and "term" in entry.told):
+        return int(entry.told["term"]) - (entry.name != "has_voted")
+    return default
 
 
-def _wins(name: str, lines: Sequence[Found]) -> Iterator[_Win]:
-    """The elections that a member has won, as far as their terms are told."""
+def _wins(name: str, entries: Sequence[Found]) -> Iterator[_Win]:
     term = 0
     unreachable: set[str] = set()
-    for one in lines:
-        told = one.told
-        if one.name in ("stand", "would_win"):
-            term, unreachable = int(told["term"]), set()
-        elif one.name == "no_answer" and "connection refused" in told["error"] and int(told.get("term", term)) == term:
-            unreachable.add(told["target"])
-        elif one.name == "win" and (term := int(told.get("term", term))):
-            yield _Win(name, term, one.line, int(told["tally"]), frozenset(unreachable))
+    for e in entries:
+        data = e.told
+        if e.name in ("stand", "would_win"):
+            term, unreachable = int(data["term"]), set()
+        elif e.name == "no_answer" and "connection refused" in data["error"] and int(data.get("term", term)) == term:
+            unreachable.add(data["target"])
+        elif e.name == "win" and (term := int(data.get("term", term))):
+            yield _Win(name, term, e.line, int(data["tally"]), frozenset(unreachable))
             term = 0
 
 
-def _asks_first(lines: Sequence[Found]) -> bool | None:
-    """Whether members hold pre-votes: some lines tell, and old versions have none."""
-    if any("pre_vote" in one.told for one in lines):
+def _asks_first(entries: Sequence[Found]) -> bool | None:
+    """Return whether pre-votes are enabled, or None if unknown. Old versions have none."""
+    if any("pre_vote" in entry.told for entry in entries):
         return True
-    return False if any(one.told.keys() & {"last-leader", "is_old"} for one in lines) else None
+    return False if any(entry.told.keys() & {"last-leader", "is_old"} for entry in entries) else None
 
 
-def _read(told: Members) -> Logs:
-    members = named(told, others)
+def _read(by_address: Members) -> Logs:
+    members = named(by_address, others)
     cluster = _Cluster(members)
-    made = [_Member(name, cluster) for name in cluster.names]
-    for member in made:
+    parsers = [_Member(name, cluster) for name in cluster.names]
+    for member in parsers:
         member.read(members.found.get(member.name, ()))
-    logs = logs_of(made, (), {**RAFT, "prevote": False}, evidence(members, cluster.asks_first is not False))
+    logs = logs_of(parsers, (), {**RAFT, "prevote": False}, evidence(members, cluster.asks_first is not False))
     return replace(logs, missing=(*members.missing, *cluster.silent))
 
 

@@ -1,4 +1,4 @@
-"""What the lines of Consul and Nomad say, for the rules of an election."""
+"""Extracts acts from the logs of Consul and Nomad."""
 
 from __future__ import annotations
 
@@ -15,99 +15,99 @@ REFUSALS = {
     "voter": "the candidate has no vote",
     "configuration": "the candidate is no member",
 }
-"""Why a server refuses its vote, by a word of its message."""
 
 STEPS_DOWN = {"lose_quorum": "lost its majority", "stale": "heard of a later term", "leave": "left the cluster"}
 
 
-def evidence(members: Members, asks_first: bool) -> Evidence:
-    """The acts of all servers. asks_first: whether they may hold pre-votes."""
-    stands = members.has("stand")
-    acts = {name: list(_acts(lines, asks_first, stands)) for name, lines in members.found.items()}
+def evidence(members: Members, uses_pre_vote: bool) -> Evidence:
+    logs_candidacies = members.has("stand")
+    acts = {name: list(_acts(entries, uses_pre_vote, logs_candidacies)) for name, entries in members.found.items()}
     return Evidence(acts, members.unsure)
 
 
-def _acts(lines: Sequence[Found], asks_first: bool, stands: bool) -> Iterator[Act]:
-    """stands: whether the logs have lines about candidates, which somebody may have filtered out."""
-    stood: int | None = None
+def _acts(entries: Sequence[Found], uses_pre_vote: bool, logs_candidacies: bool) -> Iterator[Act]:
+    """Yield one server's acts. ``logs_candidacies`` is false if such lines may have been filtered out."""
+    candidacy: int | None = None
     needed = voters = refusals_needed = 0
     unreachable: set[str] = set()
-    addresses: dict[str, str] = {found.told["id"]: found.told["target"] for found in lines if found.name == "ask"}
+    addresses: dict[str, str] = {entry.told["id"]: entry.told["target"] for entry in entries if entry.name == "ask"}
     denied: set[str] = set()
-    for place, one in enumerate(lines):
-        line, told = one.line, one.told
-        term = int(told["term"]) if told.get("term") else None
-        if one.name in ("follow", "time_out", "refuse") and told["leader"]:
-            next_terms = [found.told["term"] for found in lines[place + 1 : place + 2] if found.name == "stand"]
-            yield Act(Does.IMPLY, line, int(next_terms[0]) if next_terms else None, told["leader"])
-            if next_terms and one.name == "time_out":
-                yield Act(Does.RECALL, line, int(next_terms[0]) - 1, told["leader"])
-        if majority := told.get("votesNeeded") or told.get("needed"):
+    for index, entry in enumerate(entries):
+        line, fields = entry.line, entry.told
+        term = int(fields["term"]) if fields.get("term") else None
+        if entry.name in ("follow", "time_out", "refuse") and fields["leader"]:
+            next_terms = [later.told["term"] for later in entries[index + 1 : index + 2] if later.name == "stand"]
+            yield Act(Does.IMPLY, line, int(next_terms[0]) if next_terms else None, fields["leader"])
+            if next_terms and entry.name == "time_out":
+                yield Act(Does.RECALL, line, int(next_terms[0]) - 1, fields["leader"])
+        if majority := fields.get("votesNeeded") or fields.get("needed"):
             refusals_needed = int(majority)
             yield Act(Does.SIZE, line, needed=int(majority))
-        match one.name:
+        match entry.name:
             case "start":
-                yield Act(Does.RESET if told["index"] == "0" else Does.START, line)
+                yield Act(Does.RESET if fields["index"] == "0" else Does.START, line)
                 yield Act(Does.YIELD, line)
-                stood, voters = None, len(told["voters"].split())
+                candidacy, voters = None, len(fields["voters"].split())
             case "configure":
-                voters = len(told["voters"].split())
+                voters = len(fields["voters"].split())
             case "follow":
                 yield Act(Does.YIELD, line)
                 yield Act(Does.QUIT, line, why="it became a follower")
-                stood = None
+                candidacy = None
             case "lose_quorum" | "stale":
-                yield Act(Does.IMPLY, line, why=STEPS_DOWN[one.name])
+                yield Act(Does.IMPLY, line, why=STEPS_DOWN[entry.name])
             case "peer" | "replicate":
                 yield Act(Does.IMPLY, line)
             case "granted":
-                yield Act(Does.COUNT, line, other=addresses.get(told["id"]), votes=int(told["tally"]))
+                yield Act(Does.COUNT, line, other=addresses.get(fields["id"]), votes=int(fields["tally"]))
             case "denied":
-                voter = addresses.get(told["id"]) or str(told["id"])
+                voter = addresses.get(fields["id"]) or str(fields["id"])
                 denied.add(voter)
                 yield Act(Does.SIZE, line, voters=len(denied) + 1)
-                is_reached = voter not in unreachable if told["id"] in addresses else not unreachable
+                is_reached = voter not in unreachable if fields["id"] in addresses else not unreachable
                 if is_reached:  # a request that fails counts as denied, too
                     yield Act(
                         Does.MISS, line, other=voter, voters=len(denied | unreachable) + 1, why="denied the pre-vote"
                     )
-                if place == len(lines) - 1 and len(denied) >= refusals_needed > 0:
+                if index == len(entries) - 1 and len(denied) >= refusals_needed > 0:
                     yield Act(Does.FAIL, line, why="lost the pre-vote")  # the next line would say so
             case "stand" if term is not None:
                 yield Act(Does.TERM, line, term - 1)
                 yield Act(Does.YIELD, line)
-                yield Act(Does.STAND, line, term, is_trial=asks_first)
-                stood, needed, unreachable, denied = term, 0, set(), set()
+                yield Act(Does.STAND, line, term, is_trial=uses_pre_vote)
+                candidacy, needed, unreachable, denied = term, 0, set(), set()
             case "would_win":
-                needed = int(told["votesNeeded"])
-                yield Act(Does.WIN, line, term, is_trial=True, votes=int(told["tally"]), needed=needed)
+                needed = int(fields["votesNeeded"])
+                yield Act(Does.WIN, line, term, is_trial=True, votes=int(fields["tally"]), needed=needed)
             case "would_lose":
-                votes, needed = int(told["tally"]), int(told["votesNeeded"])
+                votes, needed = int(fields["tally"]), int(fields["votesNeeded"])
                 yield Act(Does.FAIL, line, votes=votes, voters=max(voters, 2 * needed - 1), why="lost the pre-vote")
-            case "no_answer" if stood is not None:
-                unreachable.add(told["target"])
-                yield Act(Does.MISS, line, other=told["target"], voters=max(voters, len(unreachable) + 1), why=SILENT)
+            case "no_answer" if candidacy is not None:
+                unreachable.add(fields["target"])
+                yield Act(Does.MISS, line, other=fields["target"], voters=max(voters, len(unreachable) + 1), why=SILENT)
             case "win":
-                yield from [Act(Does.LEAD, line)] if stands and stood is None else []
-                known = len(unreachable | _replicas(lines, place)) + 1
-                yield Act(Does.TERM, line, term or stood)
-                yield Act(Does.WIN, line, term or stood, votes=int(told["tally"]), voters=known, needed=needed)
-                stood = None
+                yield from [Act(Does.LEAD, line)] if logs_candidacies and candidacy is None else []
+                size = len(unreachable | _replicas(entries, index)) + 1
+                yield Act(Does.TERM, line, term or candidacy)
+                yield Act(Does.WIN, line, term or candidacy, votes=int(fields["tally"]), voters=size, needed=needed)
+                candidacy = None
             case "lead":
                 yield Act(Does.LEAD, line)
             case "has_voted":
                 yield Act(Does.TERM, line, term)
             case "refuse" | "reject":
-                yield Act(Does.REFUSE, line, None, told["sender"], "pre_vote" in told, why=REFUSALS[told["since"]])
+                yield Act(
+                    Does.REFUSE, line, None, fields["sender"], "pre_vote" in fields, why=REFUSALS[fields["since"]]
+                )
 
 
-def _replicas(lines: Sequence[Found], won: int) -> set[str]:
-    """The voters to which a new leader replicates, before anything changes."""
-    found = set()
-    for place in range(won + 1, len(lines)):
-        one = lines[place]
-        if one.name not in ("lead", "replicate", "no_answer", "peer"):
+def _replicas(entries: Sequence[Found], win_index: int) -> set[str]:
+    """Return the voters to which a new leader replicates right after its victory."""
+    replicas = set()
+    for index in range(win_index + 1, len(entries)):
+        entry = entries[index]
+        if entry.name not in ("lead", "replicate", "no_answer", "peer"):
             break
-        if one.name == "replicate":
-            found.add(one.told["replica"])
-    return found
+        if entry.name == "replicate":
+            replicas.add(entry.told["replica"])
+    return replicas

@@ -1,4 +1,4 @@
-"""The lines of the package ``hashicorp/raft``, which Consul and Nomad use: in text, or as JSON objects."""
+"""Parses the text and JSON lines of ``hashicorp/raft``, the library that Consul and Nomad use."""
 
 from __future__ import annotations
 
@@ -49,7 +49,7 @@ MESSAGES = {
         ),
     }.items()
 }
-"""What the package says, and which fields have to follow: where one is missing, the line is cut off."""
+"""Each message of the library with its required fields. A line that lacks one is truncated."""
 
 OLD_MESSAGES = {
     re.compile(pattern): message
@@ -82,7 +82,7 @@ OLD_MESSAGES = {
         r"EnableSingleNode disabled": "no known peers",
     }.items()
 }
-"""The messages up to version 1.1.1 of the package, whose fields stand in the text, and what replaced each of them."""
+"""Maps the messages up to version 1.1.1, whose fields are part of the text, to their later wording."""
 
 OLDER = {
     "Consul or Nomad with hashicorp/raft before 1.0, which Conclave does not read": (
@@ -92,7 +92,6 @@ OLDER = {
 """These versions do not log terms."""
 
 STOP = "shutting down server"
-"""What a server says itself when it is stopped."""
 
 KEYS = {
     "from": "sender",
@@ -102,7 +101,6 @@ KEYS = {
     "last-leader-addr": "leader",
     "leader-address": "leader",
 }
-"""What fields are called here, if not as in the log."""
 
 TEXT = re.compile(r"raft: (?P<says>.*?)(?:: (?P<fields>[\w-]+=.*))?$")
 FIELD = re.compile(r'([\w-]+)=("[^"]*"|\S*)')
@@ -112,25 +110,25 @@ VOTER = re.compile(r"Suffrage:Voter ID:\S* Address:(?P<address>[^\s}]+)")
 NUMBERS = ("term", "tally", "votesNeeded", "needed")
 PROGRAM = re.compile(r"\b(nomad|server|storage)\.raft\b")
 GROUPS = {"server": "consul", "storage": "vault"}
-"""Several programs on one host may use the package: each is a group."""
+"""Several programs on one host may use the library; each is a separate election group."""
 
 
 def _said(line: Line) -> tuple[str, dict[str, str]] | None:
-    """The message and the fields, of a line in text or of a JSON object; None if something else has written it."""
+    """Return the message and the fields of a line, or None if the library did not write it."""
     if "@module" in line.fields:
         if not str(line.fields["@module"]).endswith("raft"):
             return None
         return line.message, {key: _value(value) for key, value in line.fields.items() if key[0] != "@"}
-    found = TEXT.search(line.message)
-    if found is None:
+    match = TEXT.search(line.message)
+    if match is None:
         return None
-    for pattern, message in () if found["fields"] and found["says"][:1].islower() else OLD_MESSAGES.items():
-        if old := pattern.match(line.message, found.start("says")):
+    for pattern, message in () if match["fields"] and match["says"][:1].islower() else OLD_MESSAGES.items():
+        if old := pattern.match(line.message, match.start("says")):
             return message, {**old.groupdict(""), "is_old": "yes"}
-    message = found["says"]
+    message = match["says"]
     if message.startswith(("Failed to ", "New leader", "Removed ", "Newer term", "Previous log", "Ignoring install")):
-        message = message[0].lower() + message[1:]  # all else is as in later versions
-    return message, {key: value.strip('"') for key, value in FIELD.findall(found["fields"] or "")}
+        message = message[0].lower() + message[1:]  # otherwise worded as in later versions
+    return message, {key: value.strip('"') for key, value in FIELD.findall(match["fields"] or "")}
 
 
 def _value(value: Any) -> str:
@@ -140,48 +138,45 @@ def _value(value: Any) -> str:
 
 
 def find(line: Line) -> tuple[str, Told] | None:
-    """What a line tells."""
     if line.message.endswith(STOP):
         return "stop", {}
-    said = _said(line)
-    if said is None:
+    parts = _said(line)
+    if parts is None:
         return None
-    message, fields = said
-    told = {"pre_vote": "yes"} if "pre-vote" in message else {}
-    for key, value in fields.items():
-        if own := ME.search(value):
-            told["me"] = own["me"]
+    message, raw = parts
+    fields = {"pre_vote": "yes"} if "pre-vote" in message else {}
+    for key, value in raw.items():
+        if writer := ME.search(value):
+            fields["me"] = writer["me"]
         elif value != "{}":
-            told[key] = told[KEYS.get(key, key)] = (
+            fields[key] = fields[KEYS.get(key, key)] = (
                 value.split(" ")[-1].strip("{}") if key in ("target", "peer") else value
             )
-    if any(not told[key].isdigit() for key in NUMBERS if key in told):
+    if any(not fields[key].isdigit() for key in NUMBERS if key in fields):
         return None
     for name, (pattern, needed) in MESSAGES.items():
-        if (found := pattern.match(message)) and all(key in told for key in needed):
-            if name in ("replicate", "peer") and "Voter " not in fields.get("peer", ""):
+        if (match := pattern.match(message)) and all(key in fields for key in needed):
+            if name in ("replicate", "peer") and "Voter " not in raw.get("peer", ""):
                 return NOTHING, {}
             if name == "replicate":
-                told["replica"] = told.pop("target")
+                fields["replica"] = fields.pop("target")
             if name in ("ask", "granted", "denied"):  # these name a server by its ID, and all others by its address
-                told["id"] = told.pop("sender")
+                fields["id"] = fields.pop("sender")
             if name == "ask":
-                told["target"] = told["address"]
+                fields["target"] = fields["address"]
             program = PROGRAM.search(line.fields.get("@module") or line.message)
-            told |= {"group": GROUPS.get(program[1], program[1])} if program else {}
-            return name, told | found.groupdict() | {"voters": " ".join(VOTER.findall(told.get("servers", "")))}
+            fields |= {"group": GROUPS.get(program[1], program[1])} if program else {}
+            return name, fields | match.groupdict() | {"voters": " ".join(VOTER.findall(fields.get("servers", "")))}
     return None
 
 
 def looks(line: Line) -> bool:
-    """Whether a line seems to be about elections."""
-    said = _said(line)
-    return said is not None and bool(LOOKS.search(said[0]))
+    parts = _said(line)
+    return parts is not None and bool(LOOKS.search(parts[0]))
 
 
-def others(lines: Sequence[Found]) -> Iterator[str]:
-    """The addresses of other members, as one speaks of them."""
-    for one in lines:
-        yield from (one.told[key] for key in ("sender", "target", "replica") if key in one.told)
-        if one.name != "refuse":
-            yield one.told.get("leader", "")
+def others(entries: Sequence[Found]) -> Iterator[str]:
+    for entry in entries:
+        yield from (entry.told[key] for key in ("sender", "target", "replica") if key in entry.told)
+        if entry.name != "refuse":
+            yield entry.told.get("leader", "")

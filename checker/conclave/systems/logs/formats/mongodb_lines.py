@@ -1,4 +1,4 @@
-"""The lines of MongoDB, which are told apart by their numbers (``id``), and the addresses of the members in them."""
+"""Parses MongoDB's JSON lines by their ``id``, and resolves member numbers to addresses."""
 
 from __future__ import annotations
 
@@ -34,7 +34,7 @@ IDS = {
     6015300: "own_vote",
     21358: "state",
 }
-"""What the lines tell that are steps, or parts of steps."""
+"""Pattern names by log id."""
 
 BEGINNINGS = {
     "Starting an election": "time_out",
@@ -42,7 +42,7 @@ BEGINNINGS = {
     "Not becoming primary, ": "lose",
     "Not starting an election, since we are not electable": "unfit",
 }
-"""The same for families of lines, by how their messages begin."""
+"""Pattern names for families of lines, by message prefix."""
 
 WORDS = (
     "ELECTION", "Updating term", "Updated term", "tate transition", "new primary", "Stepping down from primary",
@@ -63,80 +63,79 @@ _RESPONSE = re.compile(r'voteGranted: (?P<granted>\w+)(?:, reason: "(?P<why>.*)"
 
 
 def find(line: Line) -> tuple[str, Told] | None:
-    """What a line tells; None if a field is missing."""
-    number, fields = line.fields.get("id"), line.fields.get("attr", {})
-    if not isinstance(number, int) or "ctx" not in line.fields or not isinstance(fields, Mapping):
+    """Return the pattern name and the fields of a line, or None if a field is missing."""
+    number, attrs = line.fields.get("id"), line.fields.get("attr", {})
+    if not isinstance(number, int) or "ctx" not in line.fields or not isinstance(attrs, Mapping):
         return None
     name = IDS.get(number) or next(
-        (one for start, one in BEGINNINGS.items() if line.message.startswith(start)), NOTHING
+        (pattern for start, pattern in BEGINNINGS.items() if line.message.startswith(start)), NOTHING
     )
     try:
-        return name, _told(name, fields, line.message)
+        return name, _told(name, attrs, line.message)
     except (KeyError, TypeError, ValueError, AttributeError):
         return None
 
 
 def looks(line: Line) -> bool:
-    """Whether a line seems to be about elections."""
     is_ours = '"ctx"' in line.text if line.broken else "ctx" in line.fields
     return is_ours and any(word in line.text for word in WORDS)
 
 
-def _told(name: str, fields: Mapping[str, Any], message: str) -> Told:
+def _told(name: str, attrs: Mapping[str, Any], message: str) -> Told:
     match name:
         case "start":
-            return {"port": str(fields.get("port", ""))}
+            return {"port": str(attrs.get("port", ""))}
         case "self":
-            return {"me": str(fields["hostAndPort"])}
+            return {"me": str(attrs["hostAndPort"])}
         case "config":
-            members = fields["config"]["members"]
-            addresses = {int(one["_id"]): str(one["host"]) for one in members}
-            voting = [str(one["host"]) for one in members if one.get("votes", 1)]
+            members = attrs["config"]["members"]
+            addresses = {int(member["_id"]): str(member["host"]) for member in members}
+            voting = [str(member["host"]) for member in members if member.get("votes", 1)]
             return {
-                "set": fields["config"].get("_id"),
+                "set": attrs["config"].get("_id"),
                 "addresses": addresses,
                 "voters": len(voting),
                 "target": " ".join(voting),
             }
         case "term":
-            return {"old": int(fields["oldTerm"]), "term": int(fields["newTerm"])}
+            return {"old": int(attrs["oldTerm"]), "term": int(attrs["newTerm"])}
         case "dry_run":
-            return {"term": int(fields["currentTerm"])}
+            return {"term": int(attrs["currentTerm"])}
         case "run" | "run_at_once":
-            return {"term": int(fields["newTerm"])}
+            return {"term": int(attrs["newTerm"])}
         case "win" | "higher":
-            return {"term": int(fields["term"])}
+            return {"term": int(attrs["term"])}
         case "own_vote":
-            return {"term": int(fields["lastVote"]["term"]), "index": int(fields["lastVote"]["candidateIndex"])}
+            return {"term": int(attrs["lastVote"]["term"]), "index": int(attrs["lastVote"]["candidateIndex"])}
         case "answer":
-            told = {"term": int(fields["term"]), "dry": bool(fields["dryRun"]), "why": str(fields.get("reason", ""))}
-            return told | {
-                "granted": fields.get("vote") == "yes",
-                "sender" if "vote" in fields else "target": str(fields["from"]),
+            fields = {"term": int(attrs["term"]), "dry": bool(attrs["dryRun"]), "why": str(attrs.get("reason", ""))}
+            return fields | {
+                "granted": attrs.get("vote") == "yes",
+                "sender" if "vote" in attrs else "target": str(attrs["from"]),
             }
         case "request":
-            return _request(fields)
+            return _request(attrs)
         case "primary":
-            return {"term": int(fields["senderTerm"]), "id": int(fields["senderAndPrimaryId"])}
+            return {"term": int(attrs["senderTerm"]), "id": int(attrs["senderAndPrimaryId"])}
         case "state":
-            return {"old_state": fields["oldState"], "new": fields["newState"]}
+            return {"old_state": attrs["oldState"], "new": attrs["newState"]}
         case "lose":
             return {"why": message.partition(", ")[2].replace("we have", "has").removeprefix("we ")}
         case "unfit":
             return {
-                "why": str(fields.get("reason", "is not electable")).rpartition("because ")[2].partition(" (mask")[0]
+                "why": str(attrs.get("reason", "is not electable")).rpartition("because ")[2].partition(" (mask")[0]
             }
     return {}
 
 
-def _request(fields: Mapping[str, Any]) -> Told:
-    request, response = _REQUEST.search(fields["request"]), _RESPONSE.search(fields["response"])
+def _request(attrs: Mapping[str, Any]) -> Told:
+    request, response = _REQUEST.search(attrs["request"]), _RESPONSE.search(attrs["response"])
     if request is None or response is None:
         raise ValueError
-    status = fields.get("replicaSetStatus", "")
-    own = _SELF.search(status)
+    status = attrs.get("replicaSetStatus", "")
+    writer = _SELF.search(status)
     return {
-        "me": own and own["address"],
+        "me": writer and writer["address"],
         "set": request["set"],
         "addresses": {int(number): address for number, address in _MEMBERS.findall(status)},
         "index": int(request["index"]),
@@ -148,40 +147,38 @@ def _request(fields: Mapping[str, Any]) -> Told:
 
 
 def prepare(files: ByFile) -> ByFile:
-    """The same lines with an address for each number of a member, and with the replica set as their group."""
-    sets = {
-        file: next((one.told["set"] for one in lines if one.told.get("set")), None) for file, lines in files.items()
-    }
+    """Resolve member numbers to addresses, and set each entry's group to its replica set."""
+    sets = {file: next((e.told["set"] for e in entries if e.told.get("set")), None) for file, entries in files.items()}
     first: dict[str | None, Mapping[int, str]] = {}
-    for file, lines in files.items():
-        configs = [one for one in lines if one.told.get("addresses")]
-        for one in sorted(configs, key=lambda one: one.name != "config")[:1]:
-            first.setdefault(sets[file], one.told["addresses"])
-            first.setdefault(None, one.told["addresses"])
-    return {file: _resolved(lines, first.get(sets[file], {}), sets[file]) for file, lines in files.items()}
+    for file, entries in files.items():
+        configs = [entry for entry in entries if entry.told.get("addresses")]
+        for entry in sorted(configs, key=lambda entry: entry.name != "config")[:1]:
+            first.setdefault(sets[file], entry.told["addresses"])
+            first.setdefault(None, entry.told["addresses"])
+    return {file: _resolved(entries, first.get(sets[file], {}), sets[file]) for file, entries in files.items()}
 
 
-def _resolved(lines: Sequence[Found], addresses: Mapping[int, str], group: str | None) -> list[Found]:
-    """A request names its sender by its place in the configuration, and a heartbeat by its ``_id``."""
-    made = []
-    is_named = any(one.told.get("me") for one in lines)
-    for one in lines:
-        told = {**one.told, "group": group}
-        if one.name == "config" or (told.get("addresses") and told["addresses"] != addresses):
-            addresses = told["addresses"]
+def _resolved(entries: Sequence[Found], addresses: Mapping[int, str], group: str | None) -> list[Found]:
+    """A request names its sender by position in the configuration, a heartbeat by ``_id``."""
+    resolved = []
+    is_named = any(entry.told.get("me") for entry in entries)
+    for entry in entries:
+        fields = {**entry.told, "group": group}
+        if entry.name == "config" or (fields.get("addresses") and fields["addresses"] != addresses):
+            addresses = fields["addresses"]
         ordered = dict(enumerate(addresses.values()))
-        if one.name == "request":
-            told["sender"] = ordered.get(told["index"], f"{NUMBERED}{told['index']}")
-        elif one.name == "primary":
-            told["sender"] = addresses.get(told["id"], f"{NUMBERED}{told['id']}")
-        elif one.name == "own_vote" and not is_named:
-            told["me"] = ordered.get(told["index"])
-        elif one.name == "start":
-            alike = [address for address in addresses.values() if address.endswith(f":{told['port']}")]
-            told["me"] = alike[0] if len(alike) == 1 else None
-        made.append(replace(one, told=told))
-    return made
+        if entry.name == "request":
+            fields["sender"] = ordered.get(fields["index"], f"{NUMBERED}{fields['index']}")
+        elif entry.name == "primary":
+            fields["sender"] = addresses.get(fields["id"], f"{NUMBERED}{fields['id']}")
+        elif entry.name == "own_vote" and not is_named:
+            fields["me"] = ordered.get(fields["index"])
+        elif entry.name == "start":
+            same_port = [address for address in addresses.values() if address.endswith(f":{fields['port']}")]
+            fields["me"] = same_port[0] if len(same_port) == 1 else None
+        resolved.append(replace(entry, told=fields))
+    return resolved
 
 
 NUMBERED = "member-"
-"""What a member is called whose address no line tells."""
+"""Name prefix for a member whose address is not logged."""

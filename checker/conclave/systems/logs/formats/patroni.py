@@ -1,7 +1,7 @@
-"""Patroni's log as steps of ``models/patroni.py``: version 4, at level INFO, of a primary or a standby cluster.
+"""Parses the INFO logs of Patroni 4, of a primary or standby cluster, into steps of ``models/patroni.py``.
 
-A member writes a line in every loop. No line tells that a lock has expired, or that it was given back at a shutdown: if
-a leader writes no more, or follows another one next, its agent has stopped after its last line.
+A member logs a line in every loop. Neither the expiry of the lock nor its release at shutdown is logged. If a leader
+falls silent, or next follows another member, its agent is assumed to have stopped after its last line.
 """
 
 from __future__ import annotations
@@ -54,42 +54,39 @@ WORDS = (
 LOOKS = re.compile(r"promoted self|no action\b|Demoting|Leader key|Lock owner")
 HOLDS = ("take", "resume", "lead")
 OWNED = (*HOLDS, "follow", "offline", "demote", "release")
-"""Lines that tell who has the lock, or had it."""
+"""The lines that show who holds or held the lock."""
 
 LATE = 2.0
-"""So many seconds clocks may differ, beyond what the beginnings of the logs show."""
+"""Allowed skew, in addition to the offset between the beginnings of the logs."""
 
 AT_ONCE = 1.0
-"""No lock changes hands within so many seconds, unless it is released."""
+"""The lock cannot change hands faster than this unless it is released."""
 
 
 class _Member(Telling):
-    """Makes steps of the lines of one member."""
-
     ignored = (*REASONS, "lose", "owner", "follow_owner", "renewal_fails")
 
     def __init__(self, name: str, own_id: str) -> None:
         super().__init__(name)
         self.names = name, own_id
         self.last: Line | None = None
-        """Its last line that tells of the lock."""
         self.may_own = False
-        """Whether the lock is its own, unless it has expired."""
+        """Whether the member holds the lock, unless it has expired."""
         self.saw_other = False
-        """Whether it has had work to do under another owner of the lock: a primary does, before it can follow."""
+        """Whether it ran a loop under another lock owner, as a primary does before it can follow."""
         self.sees: str | None = None
         self.back: str | None = None
-        """The step by which it comes back, if it is down or does not reach the store."""
+        """The step by which it recovers, if it is down or cannot reach the store."""
 
     def read(self, lines: Sequence[Found]) -> None:
-        for one in lines:
-            self.found = one
-            if one.name in ("owner", *HOLDS):
-                self.saw_other = one.name == "owner" and one.told["owner"] not in self.names
-            self.interpret(one)
-            self.last = one.line if one.name in OWNED else self.last
+        for entry in lines:
+            self.found = entry
+            if entry.name in ("owner", *HOLDS):
+                self.saw_other = entry.name == "owner" and entry.told["owner"] not in self.names
+            self.interpret(entry)
+            self.last = entry.line if entry.name in OWNED else self.last
 
-    def on_start(self, told: Told) -> None:
+    def on_start(self, fields: Told) -> None:
         if self.last is None:
             self.seen()
             self.tell(What.STARTS, why=PERHAPS_AGAIN)
@@ -99,19 +96,19 @@ class _Member(Telling):
             self.sees = None
             self.tell(What.STARTS, why="again")
 
-    def stop(self, step: str, back: str) -> None:
-        """The agent has done nothing since its last line."""
+    def stop(self, step: str, recovery_step: str) -> None:
+        """Add a fault that stopped the agent right after its last line."""
         self.begin(step, message=None).time = self.last.time if self.last else 0
-        self.back = back
+        self.back = recovery_step
 
     def come_back(self) -> None:
-        """The agent acts again. Nobody else can tell when, so that is right before what it does."""
+        """Add the recovery step. No other member observes it, so it is placed right before the next step."""
         if self.back is not None:
             self.begin(self.back, message=None, is_glued=True)
         self.back = None
 
-    def on_take(self, told: Told) -> None:
-        """If its lock had expired and nobody else took it, the member resumes as far as the model can tell."""
+    def on_take(self, fields: Told) -> None:
+        """Handle taking the lock. If its own lock expired and nobody else took it, the model sees a resumption."""
         if self.leads:
             self.stop("hang", "go_on")
             self.end("had lost the lock")
@@ -119,61 +116,60 @@ class _Member(Telling):
         self.begin(None if self.may_own else "take", message=None, given={"writes": False})
         self.win()
 
-    def on_resume(self, told: Told) -> None:
-        """The line that told of taking the lock may have been another one, such as that a promotion is postponed."""
+    def on_resume(self, fields: Told) -> None:
+        """Handle a promotion under a lock whose acquisition was logged differently, as a postponed promotion is."""
         if not self.leads:
             self.come_back()
             self.begin("resume" if self.may_own else "take", message=None)
             self.win()
 
-    def on_lead(self, told: Told) -> None:
-        """Most often this says nothing new; after a start, it tells who has the lock."""
-        self.on_resume(told)
+    def on_lead(self, fields: Told) -> None:
+        """Handle the leader's periodic line, which after a start shows who holds the lock."""
+        self.on_resume(fields)
 
     def win(self) -> None:
-        """The database of the member takes writes."""
         self.after(writes=True)
         self.leads, self.may_own, self.sees = True, True, self.name
         self.facts.append(
             Fact(What.LEADS, self.name, self.found.line, is_implied=self.found.told.get("is_implied", False))
         )
 
-    def on_follow(self, told: Told) -> None:
+    def on_follow(self, fields: Told) -> None:
         if self.leads and self.last is not None:
             if self.saw_other or self.found.line.time - self.last.time > SILENCE:
                 self.stop("hang", "go_on")
             self.facts.append(Fact(What.ENDS, self.name, self.last, why="stopped renewing its lock"))
-        if self.back is not None or told["leader"] != self.sees:
+        if self.back is not None or fields["leader"] != self.sees:
             self.come_back()
             self.begin("look", message=None, given={"sees": None})
-            self.after(sees=told["leader"], writes=False)
-        self.leads, self.may_own, self.sees = False, False, told["leader"]
+            self.after(sees=fields["leader"], writes=False)
+        self.leads, self.may_own, self.sees = False, False, fields["leader"]
 
-    def on_offline(self, told: Told) -> None:
+    def on_offline(self, fields: Told) -> None:
         self.step_down(STEPS_DOWN["offline"])
 
-    def on_demote(self, told: Told) -> None:
-        """The lock is gone, or could not be renewed: in the model, the member does not reach it."""
+    def on_demote(self, fields: Told) -> None:
+        """Handle a lost or unrenewed lock, which the model treats as an outage of the store."""
         if self.leads and self.last is not None and self.found.line.time - self.last.time > SILENCE:
             self.stop("hang", "go_on")
         self.step_down("had lost the lock" if self.back else "could not renew its lock")
 
-    def on_demoted(self, told: Told) -> None:
+    def on_demoted(self, fields: Told) -> None:
         """Old versions log only this result of a demotion; later ones announce the demotion first."""
-        if self.leads and told["cause"] == "DCS is not":
-            self.on_offline(told)
+        if self.leads and fields["cause"] == "DCS is not":
+            self.on_offline(fields)
         elif self.leads:
-            self.on_demote(told)
+            self.on_demote(fields)
 
     def step_down(self, why: str) -> None:
-        """The database takes no writes any more, whoever has the lock."""
+        """Stop accepting writes, whoever holds the lock."""
         self.come_back()
         self.begin("outage", message=None)
         self.after(writes=False)
         self.back = "outage_ends"
         self.end(why)
 
-    def on_release(self, told: Told) -> None:
+    def on_release(self, fields: Told) -> None:
         if self.may_own and self.back is None:
             self.begin("hand_over", message=None)
             self.after(writes=False)
@@ -182,44 +178,44 @@ class _Member(Telling):
 
 
 def _told_by_others(members: Members) -> dict[str, list[Found]]:
-    """Lines that show a member with the lock, where its own log does not: it is missing, or begins later."""
-    lines = sorted(
-        ((name, one) for name, own in members.found.items() for one in own if one.name in OWNED),
-        key=lambda one: one[1].line.time,
+    """Return synthetic entries for lock holders whose own log is missing or begins later."""
+    entries = sorted(
+        ((name, entry) for name, log in members.found.items() for entry in log if entry.name in OWNED),
+        key=lambda pair: pair[1].line.time,
     )
-    found: dict[str, list[Found]] = {}
-    is_new = any("initialized a new cluster" in one.line.message for _, one in lines)
+    takeovers: dict[str, list[Found]] = {}
+    is_new = any("initialized a new cluster" in entry.line.message for _, entry in entries)
     owner = "" if is_new else None
-    for name, one in lines:
-        named = one.told["leader"] if one.name == "follow" else name
-        if one.name in (*HOLDS, "follow") or owner is None:
-            first = next((own.name for own in members.found.get(named, ()) if own.name in (*OWNED, "start")), "")
-            implied = replace(one, name="take", told={"is_implied": one.name not in (*HOLDS, "follow")})
+    for name, entry in entries:
+        named = entry.told["leader"] if entry.name == "follow" else name
+        if entry.name in (*HOLDS, "follow") or owner is None:
+            first = next((e.name for e in members.found.get(named, ()) if e.name in (*OWNED, "start")), "")
+            implied = replace(entry, name="take", told={"is_implied": entry.name not in (*HOLDS, "follow")})
             is_unlogged = named in members.missing or (owner is None and first not in HOLDS)
             if named != owner and is_unlogged:
-                found.setdefault(named, []).extend([] if one.name == "take" else [implied])
+                takeovers.setdefault(named, []).extend([] if entry.name == "take" else [implied])
             owner = named
-    return found
+    return takeovers
 
 
-def _ahead(members: Members, name: str, other: str) -> float:
-    """By how much the clock of a member may be ahead of another one's, as the beginnings of their logs show."""
-    return max(members.found[name][0].line.time - members.found[other][0].line.time, 0) if name in members.found else 0
+def _ahead(members: Members, name: str, peer: str) -> float:
+    """Return how far ``name``'s clock may be ahead of ``other``'s, judging by the beginnings of their logs."""
+    return max(members.found[name][0].line.time - members.found[peer][0].line.time, 0) if name in members.found else 0
 
 
 def _is_overtaken(name: str, members: Members, last: Line, takes: Mapping[str, Sequence[float]], since: float) -> bool:
-    """Whether another member got the lock clearly before the last line of a leader."""
-    for other, times in takes.items():
+    """Return whether another member took the lock clearly before a leader's last line."""
+    for peer, times in takes.items():
         place = bisect_left(times, since + LATE)
-        if other != name and place < len(times) and times[place] < last.time - LATE - _ahead(members, name, other):
+        if peer != name and place < len(times) and times[place] < last.time - LATE - _ahead(members, name, peer):
             return True
     return False
 
 
 def _contested(members: Members) -> str:
-    """Two members that get the lock at once: neither expiry nor a shutdown is that fast, but clocks may be wrong."""
-    lines = [(name, one) for name, own in members.found.items() for one in own if one.name in ("take", "release")]
-    for (first, a), (second, b) in pairwise(sorted(lines, key=lambda one: one[1].line.time)):
+    """Describe two members that take the lock at once, which only wrong clocks can excuse; else return ""."""
+    entries = [(name, e) for name, log in members.found.items() for e in log if e.name in ("take", "release")]
+    for (first, a), (second, b) in pairwise(sorted(entries, key=lambda pair: pair[1].line.time)):
         if first != second and a.name == b.name == "take" and a.line.time and b.line.time - a.line.time < AT_ONCE:
             places = f"{a.line.file}:{a.line.number} and {b.line.file}:{b.line.number}"
             return (
@@ -229,25 +225,25 @@ def _contested(members: Members) -> str:
 
 
 def _read(members: Members) -> Logs:
-    made = []
-    hearsay = _told_by_others(members)
-    takes = {name: [one.line.time for one in own if one.name == "take"] for name, own in members.found.items()}
+    parsers = []
+    implied = _told_by_others(members)
+    takes = {name: [entry.line.time for entry in log if entry.name == "take"] for name, log in members.found.items()}
     for name in (*members.found, *members.missing):
         member = _Member(name, members.ids.get(name, name))
-        member.read([*hearsay.get(name, ()), *members.found.get(name, ())])
+        member.read([*implied.get(name, ()), *members.found.get(name, ())])
         if member.last is not None and member.may_own and member.back is None:
             since = member.facts[-1].line.time
             is_replaced = any(
-                times and times[-1] + _ahead(members, name, other) > since
-                for other, times in takes.items()
-                if other != name
+                times and times[-1] + _ahead(members, name, peer) > since
+                for peer, times in takes.items()
+                if peer != name
             )
             if name in members.missing or (is_replaced and not _is_overtaken(name, members, member.last, takes, since)):
                 member.stop("crash", "restart")
-        made.append(member)
+        parsers.append(member)
     parameters = {"hangs": UNLIMITED, "outages": UNLIMITED, "hand_overs": UNLIMITED}
     return replace(
-        logs_of(made, (), parameters, evidence(members)),
+        logs_of(parsers, (), parameters, evidence(members)),
         missing=members.missing,
         needs_order=True,
         hint=_contested(members),
@@ -258,16 +254,16 @@ def _looks(line: Line) -> bool:
     return bool(LOOKS.search(line.message))
 
 
-def _with_leaders(lines: Sequence[Found]) -> Iterator[Found]:
-    """Add the leader to the lines of old versions that only say that a member follows: the line before names it."""
+def _with_leaders(entries: Sequence[Found]) -> Iterator[Found]:
+    """Add the leader to old versions' follower lines, taking it from the preceding line."""
     owners: dict[str, str] = {}
-    for found in lines:
-        if found.name == "owner":
-            owners[found.line.origin] = found.told["owner"]
-        elif found.name == "follow_owner" and (owner := owners.pop(found.line.origin, "None")) != "None":
-            yield replace(found, name="follow", told={"leader": owner})
+    for entry in entries:
+        if entry.name == "owner":
+            owners[entry.line.origin] = entry.told["owner"]
+        elif entry.name == "follow_owner" and (owner := owners.pop(entry.line.origin, "None")) != "None":
+            yield replace(entry, name="follow", told={"leader": owner})
             continue
-        yield found
+        yield entry
 
 
 FORMAT = Format(
@@ -279,5 +275,5 @@ FORMAT = Format(
     members=("me", "leader", "owner"),
     nobody=("None",),
     model="patroni",
-    prepare=lambda files: {file: list(_with_leaders(lines)) for file, lines in files.items()},
+    prepare=lambda files: {file: list(_with_leaders(entries)) for file, entries in files.items()},
 )

@@ -1,4 +1,4 @@
-"""What the lines of Patroni say, for the rules of an election. There are no votes and no terms, only the lock."""
+"""Extracts acts from the logs of Patroni, which has a lock instead of votes and terms."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ from conclave.systems.logs.acts import Act, Does, Evidence
 from conclave.systems.logs.format import Found, Members
 
 SILENCE = 15.0
-"""So many seconds without a line, and an agent may hang: by default it writes every 10."""
+"""An agent that is silent for this long may hang; by default it logs every 10 seconds."""
 
 REASONS = {
     "unreachable": "does not reach the store",
@@ -17,7 +17,6 @@ REASONS = {
     "unfit": "is not healthy enough",
     "barred": "is not allowed to promote",
 }
-"""Why a member does not try to get the lock."""
 
 STEPS_DOWN = {
     **dict.fromkeys(("offline", "DCS is not"), "did not reach etcd"),
@@ -25,48 +24,47 @@ STEPS_DOWN = {
     "do not have": "had lost the lock",
     "release": "handed over",
 }
-"""Why a leader steps down, by the name of its line or by the cause in that line."""
+"""Reasons for stepping down, by pattern name or by the logged cause."""
 
 
 def evidence(members: Members) -> Evidence:
-    """The acts of all members."""
-    return Evidence({name: list(_acts(lines)) for name, lines in members.found.items()}, has_votes=False)
+    return Evidence({name: list(_acts(entries)) for name, entries in members.found.items()}, has_votes=False)
 
 
-def _acts(lines: Sequence[Found]) -> Iterator[Act]:
+def _acts(entries: Sequence[Found]) -> Iterator[Act]:
     last: Found | None = None
-    for one in lines:
-        line = one.line
-        is_prompt = last is not None and 0 <= line.time - last.line.time <= SILENCE
-        match one.name:
+    for entry in entries:
+        line = entry.line
+        is_timely = last is not None and 0 <= line.time - last.line.time <= SILENCE
+        match entry.name:
             case "start":
                 yield Act(Does.START, line)
             case "take" | "resume" | "lead":
-                if one.name != "lead":
+                if entry.name != "lead":
                     yield Act(Does.WIN, line)
-                elif is_prompt and last is not None and last.name == "follow":
+                elif is_timely and last is not None and last.name == "follow":
                     yield Act(Does.YIELD, last.line)
                     yield Act(Does.LEAD, line)
-                if is_prompt:  # after a pause, the line may tell of a time long ago
-                    yield Act(Does.HOLD, line, is_whole=one.name == "lead")
+                if is_timely:  # after a pause, the line may be stale
+                    yield Act(Does.HOLD, line, is_whole=entry.name == "lead")
                 else:
                     yield Act(Does.DROP, line)
             case "follow":
-                yield Act(Does.FOLLOW, line, other=one.told["leader"])
+                yield Act(Does.FOLLOW, line, other=entry.told["leader"])
             case "offline" | "demote" | "release":
                 yield Act(Does.DROP, line)
-                yield Act(Does.IMPLY, line, why=STEPS_DOWN[one.name])
+                yield Act(Does.IMPLY, line, why=STEPS_DOWN[entry.name])
             case "demoted":
                 yield Act(Does.DROP, line)
-                yield Act(Does.IMPLY, line, why=STEPS_DOWN[one.told["cause"]])
+                yield Act(Does.IMPLY, line, why=STEPS_DOWN[entry.told["cause"]])
             case "renewal_fails":
                 yield Act(Does.IMPLY, line)
                 continue  # this line is only the first half of a loop
-            case "owner" if one.told["owner"] != "None":
-                yield Act(Does.IMPLY, line, other=one.told["owner"])
+            case "owner" if entry.told["owner"] != "None":
+                yield Act(Does.IMPLY, line, other=entry.told["owner"])
             case "lose":
                 yield Act(Does.STAND, line)
                 yield Act(Does.FAIL, line, why="another member got the lock first")
             case name if name in REASONS:
                 yield Act(Does.FAIL, line, why=REASONS[name])
-        last = one
+        last = entry

@@ -1,8 +1,7 @@
-"""The log of RabbitMQ's quorum queues as steps of ``models/raft.py``, at any level.
+"""Parses the logs of RabbitMQ's quorum queues, at any level, into steps of ``models/raft.py``.
 
-Each queue is a Raft group of its own, by the library ``ra``; the metadata store, another one, is left out, as each node
-begins with one of its own. Votes leave a line at the voter. Candidates leave none: that a node had stood shows when
-another one votes for it, or when it has won.
+Each queue is a separate Raft group of the library ``ra``. The metadata store is skipped, since each node starts with
+one of its own. Voters log their votes. Candidacies are not logged, and are inferred from votes and victories.
 """
 
 from __future__ import annotations
@@ -53,38 +52,38 @@ LOOKS = re.compile(QUEUE + r".*(?:vote|candidate|leader|\bterm\b|election)", re.
 
 
 def _find(line: Line) -> tuple[str, Told] | None:
-    found = _matching(line)
-    if found is None or line.fields.get("level") == "debug":
-        return found and (NOTHING, {})
-    name, told = found
+    match = _matching(line)
+    if match is None or line.fields.get("level") == "debug":
+        return match and (NOTHING, {})
+    name, fields = match
     if name == "declare":
-        vhost, _, queue = told["cluster"].partition("_")
-        told = {**told, "vhost": unquote(vhost), "queue": queue}
-    if told.get("queue"):
-        group = told["queue"] if told["vhost"] == "/" else f"{told['vhost']}/{told['queue']}"
-        return (NOTHING if name == "others" else name), {**told, "group": group}
-    return name, told
+        vhost, _, queue = fields["cluster"].partition("_")
+        fields = {**fields, "vhost": unquote(vhost), "queue": queue}
+    if fields.get("queue"):
+        group = fields["queue"] if fields["vhost"] == "/" else f"{fields['vhost']}/{fields['queue']}"
+        return (NOTHING if name == "others" else name), {**fields, "group": group}
+    return name, fields
 
 
 _matching = matching(PATTERNS)
 
 
 class _Member(RaftMember):
-    """Makes steps of the lines of one node about one queue."""
+    """Parses the entries of one node about one queue."""
 
     def __init__(self, name: str, cluster: _Cluster) -> None:
         super().__init__(name, cluster.names)
         self.cluster = cluster
         self.to_stand = cluster.stood.get(name, [])[::-1]
-        """When others will vote for it, and in which terms; the next one last."""
+        """Time and term of each candidacy that others' votes imply, latest first."""
 
     def read(self, lines: Sequence[Found]) -> None:
-        first = next((one for one in lines if "term" in one.told), lines[0])
+        first = next((entry for entry in lines if "term" in entry.told), lines[0])
         self.found, self.term = first, self.cluster.begins[self.name]
         if "term" in first.told and self.term == 0:
             self.tell(What.STARTS)  # the queue is new
         is_leader = first.name in ("hand_over", "resume", "abdicate")
-        named = next((one.told for one in lines if one.name == "leader"), None)
+        named = next((entry.told for entry in lines if entry.name == "leader"), None)
         if named is not None and (first.name == "leader" or self.cluster.is_named_late(self.name, named)):
             self.leader = named["sender"]
         event = self.seen()
@@ -95,14 +94,14 @@ class _Member(RaftMember):
         self.stand_until(None)
 
     def stand_until(self, term: int | None) -> None:
-        """The node was a candidate, as others voted for it, before it wrote the line; term: that of the line."""
+        """Add the pending candidacies up to ``term``, or all if it is None."""
         while self.to_stand and (term is None or self.to_stand[-1][1] <= term):
-            when, stood = self.to_stand.pop()
-            if stood > self.stood:
-                self.stand(stood, when)
+            when, pending_term = self.to_stand.pop()
+            if pending_term > self.stood:
+                self.stand(pending_term, when)
 
     def stand(self, term: int, when: float) -> None:
-        """The node begins a new term. It has heard of the terms before, or nobody has voted for it in them."""
+        """Start an election in ``term``. The node learned of skipped terms, or got no votes in them."""
         if self.term < term - 1:
             self.hear(term - 1)
             self.steps[-1].time = when
@@ -114,23 +113,22 @@ class _Member(RaftMember):
         self.tell(What.SEEKS, term, "start" if term == 1 else "")
 
     def hear(self, term: int, sender: str | None = None) -> None:
-        """The node follows in a later term, of which anybody may have told it."""
         self.hear_term(term, sender)
         self.then(term=term, role="FOLLOWER", leader=None)
 
-    def on_start(self, told: Told) -> None:
+    def on_start(self, fields: Told) -> None:
         if len(self.steps) > 1:
             self.restart()
         self.leader = None
 
-    def on_stop(self, told: Told) -> None:
+    def on_stop(self, fields: Told) -> None:
         self.end("was stopped")
 
-    def on_delete(self, told: Told) -> None:
+    def on_delete(self, fields: Told) -> None:
         self.end("was deleted")
 
-    def on_vote(self, told: Told) -> None:
-        term, old, candidate = int(told["term"]), int(told["old"]), told["sender"]
+    def on_vote(self, fields: Told) -> None:
+        term, old, candidate = int(fields["term"]), int(fields["old"]), fields["sender"]
         self.stand_until(old)
         if self.term < old:
             self.hear(old)
@@ -139,23 +137,23 @@ class _Member(RaftMember):
         self.then(term=term, voted_for=candidate, role="FOLLOWER", leader=None)
         self.term = term
 
-    def on_refuse(self, told: Told) -> None:
-        """The node may follow in the candidate's term, though its log is fresher."""
-        term = int(told["term"])
+    def on_refuse(self, fields: Told) -> None:
+        """Handle a refused vote. The node still adopts the candidate's term."""
+        term = int(fields["term"])
         self.stand_until(term - 1)
         if term > self.term:
-            self.hear(term, told["sender"])
+            self.hear(term, fields["sender"])
         else:
             self.seen()
 
-    def on_win(self, told: Told) -> None:
-        term = int(told["term"])
+    def on_win(self, fields: Told) -> None:
+        term = int(fields["term"])
         self.stand_until(term)
         if self.stood < term:
             self.stand(term, self.found.line.time)
         votes = self.cluster.votes_for(self.name, term)
-        for voter, is_told in votes:
-            self.receive(voter, "VOTE_RESP", term, unlogged=not is_told)
+        for voter, is_logged in votes:
+            self.receive(voter, "VOTE_RESP", term, unlogged=not is_logged)
         if not votes:
             self.go_on()
         self.steps[-max(len(votes), 1)].given["voters"] = self.cluster.voters(self.name, term)
@@ -163,49 +161,45 @@ class _Member(RaftMember):
         self.win(term)
 
     def win(self, term: int) -> None:
-        """The node leads."""
         self.leads, self.leader = True, self.name
         self.tell(What.LEADS, term)
 
-    def on_hand_over(self, told: Told) -> None:
+    def on_hand_over(self, fields: Told) -> None:
         self.seen()
-        self.before(role="LEADER", term=int(told["term"]))
+        self.before(role="LEADER", term=int(fields["term"]))
         self.end(STEPS_DOWN["hand_over"])
 
-    def on_resume(self, told: Told) -> None:
-        """Nobody has taken over."""
+    def on_resume(self, fields: Told) -> None:
+        """Handle a leadership transfer that nobody accepted."""
         self.seen()
-        self.before(role="LEADER", term=int(told["term"]))
-        self.win(int(told["term"]))
+        self.before(role="LEADER", term=int(fields["term"]))
+        self.win(int(fields["term"]))
 
-    def on_abdicate(self, told: Told) -> None:
-        self.stand_until(int(told["old"]))
-        self.hear(int(told["term"]), told.get("sender"))
-        self.before(term=int(told["old"]))
+    def on_abdicate(self, fields: Told) -> None:
+        self.stand_until(int(fields["old"]))
+        self.hear(int(fields["term"]), fields.get("sender"))
+        self.before(term=int(fields["old"]))
         self.end(STEPS_DOWN["abdicate"])
 
-    def on_give_up(self, told: Told) -> None:
-        """A candidate follows in a later term."""
-        old = int(told["old"])
+    def on_give_up(self, fields: Told) -> None:
+        old = int(fields["old"])
         self.stand_until(old)
         if self.stood < old:
             self.stand(old, self.found.line.time)
-        self.hear(int(told["term"]))
+        self.hear(int(fields["term"]))
         self.before(term=old)
         self.tell(What.GIVES_UP, old)
 
-    def on_end(self, told: Told) -> None:
-        """The line before has told why."""
+    def on_end(self, fields: Told) -> None:
         self.go_on()
         self.end(STEPS_DOWN["end"])
 
-    def on_lost(self, told: Told) -> None:
-        """The node does not reach its leader any more."""
+    def on_lost(self, fields: Told) -> None:
         self.tell(What.SEEKS, self.term + 1)
 
-    def on_leader(self, told: Told) -> None:
-        """A node may name itself after it has handed over, and after its vote the leader before, with the new term."""
-        leader, term = told["sender"], int(told["term"])
+    def on_leader(self, fields: Told) -> None:
+        """Handle a new leader. The line may be stale, and name the node itself or the previous term's leader."""
+        leader, term = fields["sender"], int(fields["term"])
         self.stand_until(term - 1)
         if self.following != "lost":
             self.tell(What.GIVES_UP, term)
@@ -219,8 +213,6 @@ class _Member(RaftMember):
 
 
 class _Cluster:
-    """What the lines of all nodes tell together."""
-
     def __init__(self, members: Members, size: int) -> None:
         self.found, self.missing = members.found, members.missing
         self.names = (*members.found, *members.missing)
@@ -229,121 +221,119 @@ class _Cluster:
         self.stood: dict[str, list[tuple[float, int]]] = {}
         self.winners: dict[int, set[str]] = {}
         self.gone: dict[tuple[str, int], str] = {}
-        """For each election that was won, the leader that the winner had lost just before: it has hardly voted."""
+        """For each victory, the leader that the winner had just lost, and that is thus unlikely to have voted."""
         self.size = size
-        for name, lines in members.found.items():
-            leader = before = ""
-            for one in lines:
-                term = int(one.told.get("term") or 0)
-                if one.name == "win":
-                    self.won[name, term] = one.line.time
+        for name, entries in members.found.items():
+            leader = previous = ""
+            for entry in entries:
+                term = int(entry.told.get("term") or 0)
+                if entry.name == "win":
+                    self.won[name, term] = entry.line.time
                     self.winners.setdefault(term, set()).add(name)
-                    self.gone[name, term] = leader if before == "lost" else ""
-                leader, before = (one.told["sender"] if one.name == "leader" else leader), one.name
-                if one.name == "vote":
-                    self.votes.setdefault((one.told["sender"], term), {})[name] = one.line.time
+                    self.gone[name, term] = leader if previous == "lost" else ""
+                leader, previous = (entry.told["sender"] if entry.name == "leader" else leader), entry.name
+                if entry.name == "vote":
+                    self.votes.setdefault((entry.told["sender"], term), {})[name] = entry.line.time
         for (name, term), when in self.votes.items():
             self.stood.setdefault(name, []).append((min(when.values()), term))
-        for stood in self.stood.values():
-            stood.sort(key=lambda one: one[1])
-        self.begins = {name: self._first_term(lines) for name, lines in members.found.items()}
-        """The term of each node when its log begins."""
+        for elections in self.stood.values():
+            elections.sort(key=lambda pair: pair[1])
+        self.begins = {name: self._first_term(entries) for name, entries in members.found.items()}
         self.ends = {
             name: inf
-            if any(one.name == "stop" for one in lines[-1:])
-            else max(int(one.told.get("term") or 0) for one in lines)
-            for name, lines in members.found.items()
+            if any(entry.name == "stop" for entry in entries[-1:])
+            else max(int(entry.told.get("term") or 0) for entry in entries)
+            for name, entries in members.found.items()
         }
-        """The last term that the log of each node tells: it may have been killed afterwards."""
-        self.killed = {name: list(_killed(lines)) for name, lines in members.found.items()}
-        """Between which terms a node was killed. It saves its log every 2 s: the last lines may be missing."""
+        """The last logged term of each node, after which it may have been killed."""
+        self.killed = {name: list(_killed(entries)) for name, entries in members.found.items()}
+        """The terms around each kill. RabbitMQ flushes its log every 2 s, so the last lines may be lost."""
 
-    def _first_term(self, lines: Sequence[Found]) -> int:
-        """The term in which a node is when its log begins."""
-        first = next((one for one in lines if "term" in one.told), None)
+    def _first_term(self, entries: Sequence[Found]) -> int:
+        first = next((entry for entry in entries if "term" in entry.told), None)
         if first is None:
             return 0
         term = int(first.told.get("old") or first.told["term"])
-        is_new = first.name == "leader" and term == 1 and lines[0].name == "start"
+        is_new = first.name == "leader" and term == 1 and entries[0].name == "start"
         return term - 1 if is_new or first.name in ("win", "refuse") else term
 
     def votes_for(self, name: str, term: int) -> list[tuple[str, bool]]:
-        """Who has voted for a node that has won, and whether a line tells so: a majority, less the node itself."""
+        """Return the other members of the winner's majority, each with whether its vote must be logged."""
         needed = self.voters(name, term) // 2
-        told = [(voter, True) for voter in self.votes.get((name, term), ())]
-        gone = self.gone.get((name, term))
+        logged = [(voter, True) for voter in self.votes.get((name, term), ())]
+        lost_leader = self.gone.get((name, term))
         silent = [(voter, False) for voter in self.names if voter != name and self._may_have_lost(voter, term, name)]
-        silent = [one for one in silent if one[0] != gone or gone in self.missing]
-        others = [(voter, True) for voter in self.names if voter != name]
+        silent = [vote for vote in silent if vote[0] != lost_leader or lost_leader in self.missing]
+        fallback = [(voter, True) for voter in self.names if voter != name]
         votes: dict[str, bool] = {}
-        for voter, is_told in (*told, *silent, *others):
-            votes.setdefault(voter, is_told)
+        for voter, is_logged in (*logged, *silent, *fallback):
+            votes.setdefault(voter, is_logged)
         return list(votes.items())[:needed]
 
     def voters(self, name: str, term: int) -> int:
-        """How many members a queue had in a term: it may begin on one node, and grow."""
+        """Return the size of the queue's group in ``term``. It may start on one node and grow."""
         return min(self.size or len(self.names), len(self.names)) if term == 1 else len(self.names)
 
-    def is_named_late(self, name: str, told: Told) -> bool:
-        """Whether a node names the leader from before its log begins, with the term that another one has won since."""
-        leader, term = told["sender"], int(told["term"])
-        has_won = self.winners.get(term, set())
-        return self.begins[name] > 0 and bool(has_won) and leader not in has_won
+    def is_named_late(self, name: str, fields: Told) -> bool:
+        """Return whether a node pairs the leader from before its log with a term that another node won."""
+        leader, term = fields["sender"], int(fields["term"])
+        winners = self.winners.get(term, set())
+        return self.begins[name] > 0 and bool(winners) and leader not in winners
 
     def tells_of_win(self, name: str, term: int) -> bool:
-        """Whether a line should tell that a node has won."""
         return (name, term) in self.won or not self._may_have_lost(name, term, name)
 
     def _may_have_lost(self, name: str, term: int, leader: str) -> bool:
-        """Whether a node's log may lack what it did in a term for a leader; not if it or another one stood as well."""
-        has_stood = name != leader and (name, term) in self.votes
-        if has_stood or self.winners.get(term, set()) - {leader}:
+        """Return whether a node's log may lack its support for ``leader`` in a term without rival candidates."""
+        was_rival = name != leader and (name, term) in self.votes
+        if was_rival or self.winners.get(term, set()) - {leader}:
             return False
         return self.may_lack(name, term)
 
     def may_lack(self, name: str, term: int) -> bool:
-        """Whether no log tells what a node did in a term, or not all of it."""
+        """Return whether the node's log of ``term`` may be missing or incomplete."""
         if name in self.missing or term <= self.begins[name]:
             return True
-        place = bisect_right(self.killed[name], term, key=lambda one: one[0])
-        if place == 0 or term > self.killed[name][place - 1][1]:
+        index = bisect_right(self.killed[name], term, key=lambda kill: kill[0])
+        if index == 0 or term > self.killed[name][index - 1][1]:
             return term > self.ends[name]
         won = (self.won[winner, term] for winner in self.winners.get(term, ()))
-        return min(won, default=0) <= self.killed[name][place - 1][2]
+        return min(won, default=0) <= self.killed[name][index - 1][2]
 
 
-def _killed(lines: Sequence[Found]) -> Iterator[tuple[int, float, float]]:
-    """The last term that a node told before it was killed, the first one afterwards, and when it was back."""
-    term, last, back = 0, "stop", None
-    for one in lines:
-        back = one.line.time if one.name == "start" and last != "stop" else back
-        last = one.name
-        if "term" in one.told:
-            yield from [(term, int(one.told.get("old") or one.told["term"]), back)] if back is not None else []
-            term, back = max(term, int(one.told["term"])), None
-    yield from [(term, inf, back)] if back is not None else []
+def _killed(entries: Sequence[Found]) -> Iterator[tuple[int, float, float]]:
+    """Yield for each kill the last term before it, the first term after it, and the time of the restart."""
+    term, last, up_at = 0, "stop", None
+    for entry in entries:
+        up_at = entry.line.time if entry.name == "start" and last != "stop" else up_at
+        last = entry.name
+        if "term" in entry.told:
+            yield from [(term, int(entry.told.get("old") or entry.told["term"]), up_at)] if up_at is not None else []
+            term, up_at = max(term, int(entry.told["term"])), None
+    yield from [(term, inf, up_at)] if up_at is not None else []
 
 
 def _of_queues(files: ByFile) -> ByFile:
-    """Without the lines about the creation of what no other line calls a queue."""
-    queues = {None} | {one.told.get("group") for lines in files.values() for one in lines if one.name != "declare"}
-    return {file: [one for one in lines if one.told.get("group") in queues] for file, lines in files.items()}
+    """Drop the lines that declare Raft groups which are not queues."""
+    queues = {None} | {e.told.get("group") for entries in files.values() for e in entries if e.name != "declare"}
+    return {file: [entry for entry in entries if entry.told.get("group") in queues] for file, entries in files.items()}
 
 
-def _others(lines: Sequence[Found]) -> Iterator[str]:
-    """The other nodes that some lines name."""
-    return (one.told["sender"] for one in lines if one.told.get("sender"))
+def _others(entries: Sequence[Found]) -> Iterator[str]:
+    return (entry.told["sender"] for entry in entries if entry.told.get("sender"))
 
 
-def _read(told: Members) -> Logs:
-    members = named(told, _others)
-    size = next((int(one["size"]) for one in members.told if "size" in one), 0)
-    own = {name: [one for one in lines if one.name not in ("node", "declare")] for name, lines in members.found.items()}
-    steps = replace(members, found={name: lines for name, lines in own.items() if lines})
-    empty = [name for name in own if name not in steps.found]
+def _read(by_address: Members) -> Logs:
+    members = named(by_address, _others)
+    size = next((int(fields["size"]) for fields in members.told if "size" in fields), 0)
+    relevant = {
+        name: [e for e in entries if e.name not in ("node", "declare")] for name, entries in members.found.items()
+    }
+    steps = replace(members, found={name: entries for name, entries in relevant.items() if entries})
+    empty = [name for name in relevant if name not in steps.found]
     cluster = _Cluster(replace(steps, missing=(*members.missing, *empty)), size)
-    made = read_each(steps, lambda name: _Member(name, cluster))
-    logs = logs_of(made, cluster.missing, {**RAFT, "prevote": False}, evidence(members))
+    parsers = read_each(steps, lambda name: _Member(name, cluster))
+    logs = logs_of(parsers, cluster.missing, {**RAFT, "prevote": False}, evidence(members))
     return replace(logs, missing=members.missing)
 
 

@@ -1,6 +1,6 @@
-"""Redis Sentinel's log as steps of ``models/sentinel.py``: Redis 7 and 8, at the default level.
+"""Parses the logs of Redis Sentinel 7 and 8, at the default level, into steps of ``models/sentinel.py``.
 
-Sentinels are told apart by their ids. Requests for votes leave no line, nor do votes that only repeat an earlier one.
+Sentinels are identified by their IDs. Vote requests and repeated votes are not logged.
 """
 
 from __future__ import annotations
@@ -21,14 +21,14 @@ from conclave.systems.logs.naming import named
 from conclave.systems.logs.telling import Telling, logs_of, read_each
 
 IN_FAILOVER = ("start", "stand", "update", *UNDER_WAY)
-"""Lines that tell how far a sentinel has come with a failover."""
+"""The lines that show the progress of a failover."""
 
 PROMOTED = ("promote", "switch")
-"""Lines that name a new primary; all others name the one that there is."""
+"""The lines that name a new primary; all others name the current one."""
 
 
 class _Member(Telling):
-    """Makes steps of the lines of one sentinel. Its term is the epoch of its last failover."""
+    """Parses the entries of one sentinel. ``term`` is the epoch of its last failover."""
 
     ignored = ("sentinel", "away", "manual")
 
@@ -38,30 +38,29 @@ class _Member(Telling):
         self.epoch: int | None = None
         self.is_manual = False
         self.granted: set[str] = set()
-        """Whose votes it has in the epoch in which it stands."""
         self.has_other_votes = False
-        """Whether it has votes that the model cannot count: of a later epoch, or from before the logs."""
+        """Whether it has votes that the model cannot count: from a later epoch, or from before the logs."""
 
     def read(self, lines: Sequence[Found]) -> None:
         self.won_at_once = {
-            one.line
-            for one, *later in (lines[k : k + 4] for k in range(len(lines)))
-            if one.name == "stand" and "win" in (names := [line.name for line in later]) and "answer" not in names
+            entry.line
+            for entry, *later in (lines[k : k + 4] for k in range(len(lines)))
+            if entry.name == "stand" and "win" in (names := [line.name for line in later]) and "answer" not in names
         }
         if lines[0].name != "start":
             self.join(lines)
         super().read(lines)
 
-    def join(self, lines: Sequence[Found]) -> None:
-        """The log begins in the middle: what the sentinel was then follows from what it did next."""
-        self.found = lines[0]
+    def join(self, entries: Sequence[Found]) -> None:
+        """Infer the initial state of a sentinel whose log begins mid-run from its next lines."""
+        self.found = entries[0]
         given = self.seen().given
-        given["is_down"] = next((one.name for one in lines if one.name in ("down", "up", *IN_FAILOVER)), "up") != "down"
-        server = next((one for one in lines if one.told.get("host")), None)
+        given["is_down"] = next((e.name for e in entries if e.name in ("down", "up", *IN_FAILOVER)), "up") != "down"
+        server = next((entry for entry in entries if entry.told.get("host")), None)
         if server is not None and server.name not in PROMOTED:
             given["primary"] = self.cluster.server(server.told)
-        first = next((one for one in lines if one.told.get("epoch")), None)
-        place, step = next(((k, one.name) for k, one in enumerate(lines) if one.name in IN_FAILOVER), (0, ""))
+        first = next((entry for entry in entries if entry.told.get("epoch")), None)
+        index, step = next(((k, entry.name) for k, entry in enumerate(entries) if entry.name in IN_FAILOVER), (0, ""))
         if first is not None:
             self.term = int(first.told["epoch"]) - (first.name == "epoch")
             given["epoch"] = given["failover_epoch"] = max(self.term, 0)
@@ -69,47 +68,47 @@ class _Member(Telling):
             given.update(phase="CANDIDATE" if step in ("win", "abort") else "ELECTED", votes=[self.name])
             given["failover_epoch"] = max(self.term, 1)
             self.has_other_votes = True
-            if all(one.name != "epoch" for one in lines[:place]) and first not in lines[:place]:
-                self.term = 0  # no line tells the epoch of this failover
+            if all(entry.name != "epoch" for entry in entries[:index]) and first not in entries[:index]:
+                self.term = 0  # the epoch of this failover is not logged
 
-    def on_start(self, told: Told) -> None:
+    def on_start(self, fields: Told) -> None:
         if self.steps:
             self.restart()
         else:
             self.seen()
             self.tell(What.STARTS, why=PERHAPS_AGAIN)
 
-    def on_monitor(self, told: Told) -> None:
-        self.seen().given["primary"] = self.cluster.server(told)
+    def on_monitor(self, fields: Told) -> None:
+        self.seen().given["primary"] = self.cluster.server(fields)
 
-    def on_reset(self, told: Told) -> None:
-        """An operator makes the sentinel forget what it has found out, and its failover."""
+    def on_reset(self, fields: Told) -> None:
+        """Handle an operator's reset, which clears the sentinel's observations and its failover."""
         self.seen().given.update(is_down=False, phase="WATCH")
         self.end("was reset")
 
-    def on_down(self, told: Told) -> None:
-        """What the sentinel sees of the primary: the log does not tell what became of that."""
+    def on_down(self, fields: Told) -> None:
+        """Record the sentinel's view of the primary, whose true state is not logged."""
         self.seen().given["is_down"] = self.found.name != "up"
 
     on_up = on_odown = on_down
 
-    def on_epoch(self, told: Told) -> None:
-        """Its own election, that of another one, or news: the next lines tell."""
-        self.epoch = int(told["epoch"])
+    def on_epoch(self, fields: Told) -> None:
+        """Handle a new epoch. The next line shows whether the sentinel started it itself."""
+        self.epoch = int(fields["epoch"])
         if self.following == "stand":
             self.seen().given["epoch"] = max(self.epoch - 1, 0)
-        elif told.get("is_shared") or self.cluster.may_have_begun(self.epoch):
+        elif fields.get("is_shared") or self.cluster.may_have_begun(self.epoch):
             self.seen().given["epoch"] = self.epoch
         else:
             self.begin("hear_epoch")
             self.after(epoch=self.epoch)
 
-    def on_stand(self, told: Told) -> None:
-        """It acts on what others answered a while ago; ``rules.py`` checks that enough of them can have said so."""
-        is_manual = told["is_manual"]
+    def on_stand(self, fields: Told) -> None:
+        """Handle the start of a failover. It rests on earlier answers, whose quorum ``rules.py`` checks."""
+        is_manual = fields["is_manual"]
         self.is_manual = self.found.line in self.won_at_once if is_manual is None else is_manual
         event = self.begin("manual_failover" if self.is_manual else "rival", message=None)
-        event.given.update({} if self.is_manual else {"is_down": True}, primary=self.cluster.server(told))
+        event.given.update({} if self.is_manual else {"is_down": True}, primary=self.cluster.server(fields))
         if self.cluster.may_see_down - {self.name}:
             event.under = {"quorum": 1}
         if self.epoch is not None:
@@ -118,9 +117,9 @@ class _Member(Telling):
         self.term, self.granted, self.has_other_votes = self.epoch or self.term + 1, set(), self.epoch is None
         self.tell(What.SEEKS, self.term, "an operator asked for it" if self.is_manual else "the primary is down")
 
-    def on_vote(self, told: Told) -> None:
-        epoch, leader = int(told["epoch"]), told["leader"]
-        if told.get("is_shared"):
+    def on_vote(self, fields: Told) -> None:
+        epoch, leader = int(fields["epoch"]), fields["leader"]
+        if fields.get("is_shared"):
             return
         if leader == self.name:
             self.seen().given.update({} if self.epoch else {"epoch": epoch, "voted_in": epoch, "voted_for": leader})
@@ -130,16 +129,16 @@ class _Member(Telling):
             event.given["epoch"] = self.epoch or epoch
         self.after(voted_for=leader, voted_in=epoch)
 
-    def on_answer(self, told: Told) -> None:
-        epoch, sender, is_mine = int(told["epoch"]), told["sender"], told["leader"] == self.name
-        is_told = is_mine and not told.get("is_shared") and self.cluster.tells_vote(sender, epoch)
-        message = {"kind": "VOTE", "epoch": epoch, "candidate": told["leader"]}
-        self.begin("on_vote", sender, message, unlogged=not is_told)
+    def on_answer(self, fields: Told) -> None:
+        epoch, sender, is_mine = int(fields["epoch"]), fields["sender"], fields["leader"] == self.name
+        is_logged = is_mine and not fields.get("is_shared") and self.cluster.tells_vote(sender, epoch)
+        message = {"kind": "VOTE", "epoch": epoch, "candidate": fields["leader"]}
+        self.begin("on_vote", sender, message, unlogged=not is_logged)
         if is_mine:
             self.granted.add(sender)
             self.has_other_votes |= epoch != self.term
 
-    def on_win(self, told: Told) -> None:
+    def on_win(self, fields: Told) -> None:
         if self.is_manual:
             self.seen()
         else:
@@ -150,31 +149,31 @@ class _Member(Telling):
         self.after(phase="ELECTED")
         self.tell(What.LEADS, self.term)
 
-    def on_abort(self, told: Told) -> None:
+    def on_abort(self, fields: Told) -> None:
         self.begin("abort", message=None)
 
-    def on_no_replica(self, told: Told) -> None:
+    def on_no_replica(self, fields: Told) -> None:
         self.begin("abort", message=None)
         self.end("found no replica")
 
-    def on_promote(self, told: Told) -> None:
-        server = self.cluster.server(told)
+    def on_promote(self, fields: Told) -> None:
+        server = self.cluster.server(fields)
         event = self.begin("promote", message=None)
         if self.has_other_votes:
             event.given["primary"] = (server + 1) % self.cluster.size
         self.after(primary=server)
         self.end("done")
 
-    def on_update(self, told: Told) -> None:
-        """The next line tells the new primary."""
+    def on_update(self, fields: Told) -> None:
+        """Handle a configuration update; the next line names the new primary."""
         self.end("heard of another one")
         self.has_news = True
 
     has_news = False
 
-    def on_switch(self, told: Told) -> None:
-        """The winner has said so before. A sentinel that is told of a failover from before the logs just believes."""
-        server = self.cluster.server(told)
+    def on_switch(self, fields: Told) -> None:
+        """Handle a switch of primary. A failover from before the logs is accepted unchecked."""
+        server = self.cluster.server(fields)
         if self.has_news and self.cluster.tells_promotion(server, self.found.line.time):
             self.begin("hello", given={"version": 0})
         elif self.has_news or len(self.steps) < 3:
@@ -187,78 +186,74 @@ class _Member(Telling):
 
 
 class _Cluster:
-    """What the lines of all sentinels tell together."""
-
     def __init__(self, members: Members) -> None:
         self.names = [*members.found, *members.missing]
-        lines = members.lines
-        of_servers = sorted((one for one in lines if one.told.get("host")), key=lambda one: one.name in PROMOTED)
-        places = dict.fromkeys((one.told["host"], one.told["port"]) for one in of_servers)
-        self.servers = {place: number for number, place in enumerate(places)}
-        """The first server is the primary at first."""
+        entries = members.lines
+        with_host = sorted((e for e in entries if e.told.get("host")), key=lambda e: e.name in PROMOTED)
+        endpoints = dict.fromkeys((entry.told["host"], entry.told["port"]) for entry in with_host)
+        self.servers = {endpoint: number for number, endpoint in enumerate(endpoints)}
+        """Server numbers by address. Server 0 is the initial primary."""
         self.size = max(len(self.servers), 2)
-        self.is_whole = not members.missing and all(found[0].name == "start" for found in members.found.values())
+        self.is_whole = not members.missing and all(log[0].name == "start" for log in members.found.values())
         self.epochs = {
-            name: [int(one.told["epoch"]) for one in found if one.name == "epoch"]
-            for name, found in members.found.items()
+            name: [int(entry.told["epoch"]) for entry in log if entry.name == "epoch"]
+            for name, log in members.found.items()
         }
         self.begun = {
-            int(one.told["epoch"])
-            for found in members.found.values()
-            for one, following in pairwise(found)
-            if one.name == "epoch" and following.name == "stand"
+            int(entry.told["epoch"])
+            for log in members.found.values()
+            for entry, following in pairwise(log)
+            if entry.name == "epoch" and following.name == "stand"
         }
         self.first_begun = min(self.begun, default=None)
         self.promoted: dict[int, float] = {}
-        for one in sorted(lines, key=lambda one: one.line.time):
-            if one.name == "promote":
-                self.promoted.setdefault(self.server(one.told), one.line.time)
+        for entry in sorted(entries, key=lambda entry: entry.line.time):
+            if entry.name == "promote":
+                self.promoted.setdefault(self.server(entry.told), entry.line.time)
         self.may_see_down = {*members.missing} | {
             name
-            for name, found in members.found.items()
-            if found[0].name != "start" or any(one.name == "down" for one in found)
+            for name, log in members.found.items()
+            if log[0].name != "start" or any(entry.name == "down" for entry in log)
         }
-        addresses = {one.told["place"] for one in lines if one.told.get("place")}
+        addresses = {entry.told["place"] for entry in entries if entry.told.get("place")}
         self.has_too_many = not self.is_whole or 0 < len(addresses) < len(self.names)
-        """Whether there may be more names than sentinels: one that is replaced gets a new id."""
+        """Whether there may be more names than sentinels, since a replaced sentinel gets a new ID."""
 
-    def server(self, told: Told) -> int:
-        """The number of a server."""
-        return self.servers[told["host"], told["port"]]
+    def server(self, fields: Told) -> int:
+        return self.servers[fields["host"], fields["port"]]
 
     def may_have_begun(self, epoch: int) -> bool:
-        """Whether a sentinel has begun an epoch, or can have done so without a line in these logs."""
+        """Return whether some sentinel started ``epoch``, or may have without a line."""
         return epoch in self.begun or not self.is_whole or self.first_begun is None or epoch < self.first_begun
 
     def tells_vote(self, name: str, epoch: int) -> bool:
-        """Whether the log of a sentinel begins before an epoch."""
+        """Return whether the log of a sentinel begins before ``epoch``."""
         return bool(self.epochs.get(name)) and self.epochs[name][0] <= epoch
 
     def tells_promotion(self, server: int, time: float) -> bool:
-        """Whether a line has to tell that a server was promoted."""
         return self.promoted.get(server, time) < time or (self.is_whole and self.first_begun == 1)
 
 
-def _others(lines: Sequence[Found], every: Sequence[Told]) -> Iterator[str]:
-    """The sentinels that have not written some lines: those that the lines name, and those that vote otherwise."""
-    yield from (name for one in lines for key in ("sender", "target", "leader") if (name := one.told.get(key)))
-    votes = {one.told["epoch"]: one.told["leader"] for one in lines if one.name == "vote"}
-    epochs = {one.told["epoch"] for one in lines if one.name == "epoch"}
-    for told in every:
-        if "sender" in told and told.get("epoch") in epochs and votes.get(told["epoch"]) != told["leader"]:
-            yield told["sender"]
+def _others(entries: Sequence[Found], all_fields: Sequence[Told]) -> Iterator[str]:
+    """Yield sentinels that cannot have written ``entries``: those that they name, and those that voted differently."""
+    yield from (name for entry in entries for key in ("sender", "target", "leader") if (name := entry.told.get(key)))
+    votes = {entry.told["epoch"]: entry.told["leader"] for entry in entries if entry.name == "vote"}
+    epochs = {entry.told["epoch"] for entry in entries if entry.name == "epoch"}
+    for fields in all_fields:
+        if "sender" in fields and fields.get("epoch") in epochs and votes.get(fields["epoch"]) != fields["leader"]:
+            yield fields["sender"]
 
 
 def _nameless(members: Members) -> list[str]:
-    known = {name for one in members.told for name in one.values()}
-    return sorted(members.unsure - known)
+    mentioned = {name for fields in members.told for name in fields.values()}
+    return sorted(members.unsure - mentioned)
 
 
-def _read(spoken: Members) -> Logs:
-    members = named(spoken, lambda lines: _others(lines, spoken.told))
+def _read(by_id: Members) -> Logs:
+    members = named(by_id, lambda entries: _others(entries, by_id.told))
     cluster = _Cluster(members)
-    made = read_each(members, lambda name: _Member(name, cluster))
-    steps: list[Event] = [event for member in made for event in member.steps]
+    parsers = read_each(members, lambda name: _Member(name, cluster))
+    steps: list[Event] = [event for member in parsers for event in member.steps]
     parameters: dict[str, Any] = {
         "servers": cluster.size,
         "failures": 0,
@@ -268,10 +263,10 @@ def _read(spoken: Members) -> Logs:
         "order": Order.ANY,
         "losses": UNLIMITED,
     }
-    if quorums := [max(int(one["quorum"]), 1) for one in members.told if one.get("quorum")]:
+    if quorums := [max(int(fields["quorum"]), 1) for fields in members.told if fields.get("quorum")]:
         parameters["quorum"] = min(quorums)
-    logs = replace(logs_of(made, members.missing, parameters, evidence(members)), term="epoch", needs_order=True)
-    elected = [one.term for one in logs.facts if one.what is What.LEADS and one.term]
+    logs = replace(logs_of(parsers, members.missing, parameters, evidence(members)), term="epoch", needs_order=True)
+    elected = [fact.term for fact in logs.facts if fact.what is What.LEADS and fact.term]
     if parameters["manual_failovers"] and len(set(elected)) < len(elected):
         logs = replace(
             logs, notes=("two sentinels act in one epoch: a failover that an operator asks for takes no votes",)

@@ -1,6 +1,6 @@
-"""What the lines of Redis Sentinel say, for the rules of an election.
+"""Extracts acts from the logs of Redis Sentinel.
 
-A candidate asks for votes in the latest epoch that it knows of, which may be later than the one in which it stood.
+A candidate requests votes in the latest epoch that it knows, which may be later than that of its candidacy.
 """
 
 from __future__ import annotations
@@ -15,90 +15,89 @@ NO_MAJORITY = "had the quorum of {quorum} and still lost: it also needs a majori
 
 
 def evidence(members: Members) -> Evidence:
-    """The acts of all sentinels."""
-    found = members.found
-    counts, stands = members.has("answer", "start"), members.has("stand")
-    met = {name: {one.told["sender"] for one in lines if one.name == "sentinel"} for name, lines in found.items()}
-    is_known = all(lines[0].name == "start" and met[name] == set(found) - {name} for name, lines in found.items())
-    acts = {name: list(_acts(name, lines, counts, stands)) for name, lines in found.items()}
+    by_member = members.found
+    logs_votes, logs_failovers = members.has("answer", "start"), members.has("stand")
+    peers = {name: {e.told["sender"] for e in log if e.name == "sentinel"} for name, log in by_member.items()}
+    is_known = all(log[0].name == "start" and peers[name] == set(by_member) - {name} for name, log in by_member.items())
+    acts = {name: list(_acts(name, entries, logs_votes, logs_failovers)) for name, entries in by_member.items()}
     always = frozenset({Does.VOTE} if members.has("vote") else ())
-    voters = tuple(found) if is_known and not members.missing else ()
+    voters = tuple(by_member) if is_known and not members.missing else ()
     return Evidence(acts, members.unsure, always, voters, term="epoch")
 
 
-def _next(lines: Sequence[Found], names: Sequence[str]) -> list[str]:
-    """For each line, which of some kinds of lines comes next; nothing if none does."""
-    found = [""]
-    for one in reversed(lines[1:]):
-        found.append(one.name if one.name in names else found[-1])
-    return found[::-1]
+def _next(entries: Sequence[Found], names: Sequence[str]) -> list[str]:
+    """Return for each entry the name of the next entry that is in ``names``, or ""."""
+    upcoming = [""]
+    for entry in reversed(entries[1:]):
+        upcoming.append(entry.name if entry.name in names else upcoming[-1])
+    return upcoming[::-1]
 
 
-def _acts(name: str, lines: Sequence[Found], counts: bool, stands: bool) -> Iterator[Act]:
-    """counts, stands: whether the logs have such lines, which a level or a filter may leave out."""
+def _acts(name: str, log: Sequence[Found], logs_votes: bool, logs_failovers: bool) -> Iterator[Act]:
+    """Yield one sentinel's acts. The flags are false if a log level or a filter may have removed such lines."""
     idle: Line | None = None
     epoch: int | None = None
-    stood: int | None = None
+    failover_epoch: int | None = None
     quorum, is_manual = 0, False
-    places: set[str] = set()
-    """Where it knows other sentinels to be: one that is replaced keeps its address."""
+    peers: set[str] = set()
+    """Addresses of the known sentinels. A replaced sentinel keeps its address."""
     up_since: Line | None = None
-    before = ""
+    previous = ""
     agreeing = 0
     granted: set[str] = set()
-    views, ends = _next(lines, ("down", "up", "odown", "switch", "start")), _next(lines, ("promote", "stand", "start"))
-    for one, view, end in zip(lines, views, ends, strict=True):
-        line, told = one.line, one.told
-        quorum = int(told.get("quorum") or quorum)
-        places |= {told["place"]} if told.get("place") else set()
-        match one.name:
+    views, ends = _next(log, ("down", "up", "odown", "switch", "start")), _next(log, ("promote", "stand", "start"))
+    for entry, view, end in zip(log, views, ends, strict=True):
+        line, fields = entry.line, entry.told
+        quorum = int(fields.get("quorum") or quorum)
+        peers |= {fields["place"]} if fields.get("place") else set()
+        match entry.name:
             case "start":
                 yield Act(Does.START, line)
-                epoch, stood, places, up_since = None, None, set(), None
+                epoch, failover_epoch, peers, up_since = None, None, set(), None
             case "reset":
-                places, up_since = set(), None
+                peers, up_since = set(), None
             case "monitor" | "switch":
                 up_since = line
-                if one.name == "switch":
+                if entry.name == "switch":
                     yield Act(Does.FOLLOW, line, epoch)
             case "down" | "up" | "odown":
                 up_since = None
-                if one.name == "odown":
-                    agreeing = int(told["agreeing"])
+                if entry.name == "odown":
+                    agreeing = int(fields["agreeing"])
                     yield Act(Does.SIZE, line, voters=agreeing)
             case "epoch":
-                epoch = int(told["epoch"])
+                epoch = int(fields["epoch"])
                 yield Act(Does.TERM, line, epoch - 1)  # at most
                 yield Act(Does.TERM, line, epoch)
             case "stand":
-                stood, is_manual = (epoch if before == "epoch" else None), told["is_manual"] is not False
+                failover_epoch, is_manual = (epoch if previous == "epoch" else None), fields["is_manual"] is not False
                 granted = {name}
                 needed = quorum if end == "promote" and not is_manual else 0
-                yield Act(Does.STAND, line, stood, is_whole=counts and not is_manual, needed=needed)
-            case "vote" if told.get("is_shared"):
-                yield Act(Does.VOTE, line, int(told["epoch"]))
+                yield Act(Does.STAND, line, failover_epoch, is_whole=logs_votes and not is_manual, needed=needed)
+            case "vote" if fields.get("is_shared"):
+                yield Act(Does.VOTE, line, int(fields["epoch"]))
             case "vote":
-                term = int(told["epoch"])
+                term = int(fields["epoch"])
                 yield Act(Does.TERM, line, term)
-                yield Act(Does.VOTE, line, term, told["leader"])
-                if up_since is not None and told["leader"] != name and view == "switch":
-                    yield Act(Does.DISSENT, up_since, term, told["leader"])
-            case "answer" if told["leader"] == name:
-                granted |= {told["sender"]} if int(told["epoch"]) == epoch else set()
-                yield Act(Does.COUNT, line, None if told.get("is_shared") else int(told["epoch"]), told["sender"])
-            case "answer" if int(told["epoch"]) == epoch:
-                yield Act(Does.MISS, line, epoch, told["sender"], why=f"voted for {told['leader']}")
+                yield Act(Does.VOTE, line, term, fields["leader"])
+                if up_since is not None and fields["leader"] != name and view == "switch":
+                    yield Act(Does.DISSENT, up_since, term, fields["leader"])
+            case "answer" if fields["leader"] == name:
+                granted |= {fields["sender"]} if int(fields["epoch"]) == epoch else set()
+                yield Act(Does.COUNT, line, None if fields.get("is_shared") else int(fields["epoch"]), fields["sender"])
+            case "answer" if int(fields["epoch"]) == epoch:
+                yield Act(Does.MISS, line, epoch, fields["sender"], why=f"voted for {fields['leader']}")
             case "win":  # an operator's failover takes no votes
-                yield from [Act(Does.YIELD, idle), Act(Does.LEAD, line)] if idle and stands else []
-                is_plain = stood is not None and stood == epoch and not is_manual
-                yield Act(Does.WIN, line, stood if is_plain else None, voters=len(places) + 1, needed=quorum)
-                stood = None
+                yield from [Act(Does.YIELD, idle), Act(Does.LEAD, line)] if idle and logs_failovers else []
+                is_plain = failover_epoch is not None and failover_epoch == epoch and not is_manual
+                yield Act(Does.WIN, line, failover_epoch if is_plain else None, voters=len(peers) + 1, needed=quorum)
+                failover_epoch = None
             case "abort":
                 why = NO_MAJORITY.format(quorum=quorum) if len(granted) >= quorum > 0 else "was not elected in time"
                 yield Act(
                     Does.FAIL,
                     line,
-                    voters=max(len(places) + 1, agreeing, len(granted) if agreeing else 0),
+                    voters=max(len(peers) + 1, agreeing, len(granted) if agreeing else 0),
                     needed=quorum,
                     why=why,
                 )
@@ -106,6 +105,6 @@ def _acts(name: str, lines: Sequence[Found], counts: bool, stands: bool) -> Iter
                 yield Act(Does.IMPLY, line, why="promoted a replica")
             case "no_replica":
                 yield Act(Does.FAIL, line, why="was elected, and found no replica to promote")
-        if one.name in ("start", "switch", "abort", "no_replica", "stand"):
-            idle = None if one.name == "stand" else line
-        before = one.name
+        if entry.name in ("start", "switch", "abort", "no_replica", "stand"):
+            idle = None if entry.name == "stand" else line
+        previous = entry.name

@@ -1,7 +1,7 @@
-"""The lines of Redis Sentinel, and which primary each is about.
+"""Parses the lines of Redis Sentinel, and assigns each to a primary.
 
-One sentinel may watch several primaries. They share its epochs, and no line about a vote names the primary: that is the
-one whose failover the candidate has begun.
+A sentinel may monitor several primaries, which share its epochs. Lines about votes name no primary; they concern the
+one whose failover the candidate has started.
 """
 
 from __future__ import annotations
@@ -56,74 +56,72 @@ LOOKS = re.compile(
 
 
 def looks(line: Line) -> bool:
-    """Whether a line seems to be about elections."""
     return bool(LOOKS.search(line.message))
 
 
 def prepare(files: ByFile) -> ByFile:
-    """The same lines, with what their neighbors and the logs of others tell of them.
+    """Add the fields that depend on neighboring lines and on other logs.
 
-    A vote ``is_shared`` if it may be about any of several primaries. An epoch ``is_shared`` if it may have begun for
-    another primary.
+    ``is_shared`` marks a vote or an epoch that may concern any of several primaries.
     """
-    files = {file: _by_origin(lines) for file, lines in files.items()}
-    if len({one.told.get("group") for lines in files.values() for one in lines} - {None}) < 2:
+    files = {file: _by_origin(entries) for file, entries in files.items()}
+    if len({entry.told.get("group") for entries in files.values() for entry in entries} - {None}) < 2:
         return files
-    asked: dict[tuple[str, str], set[str]] = {}
-    for lines in files.values():
-        for key, group in _asked(lines):
-            asked.setdefault(key, set()).add(group)
+    requests: dict[tuple[str, str], set[str]] = {}
+    for entries in files.values():
+        for key, group in _asked(entries):
+            requests.setdefault(key, set()).add(group)
 
-    def placed(one: Found) -> Found:
-        if one.name not in ("vote", "answer", "epoch") or one.told.get("group"):
-            return one
-        groups = asked.get((one.told.get("leader", ""), one.told["epoch"]), ())
-        return replace(one, told={**one.told, **({"group": min(groups)} if len(groups) == 1 else {"is_shared": True})})
+    def with_group(e: Found) -> Found:
+        if e.name not in ("vote", "answer", "epoch") or e.told.get("group"):
+            return e
+        groups = requests.get((e.told.get("leader", ""), e.told["epoch"]), ())
+        return replace(e, told={**e.told, **({"group": min(groups)} if len(groups) == 1 else {"is_shared": True})})
 
-    return {file: list(map(placed, lines)) for file, lines in files.items()}
+    return {file: list(map(with_group, entries)) for file, entries in files.items()}
 
 
-def _by_origin(lines: Sequence[Found]) -> list[Found]:
-    """A candidate votes for itself at once, which tells who it is. ``is_manual`` is None if no line tells."""
-    made = []
-    is_named = any(one.name == "start" for one in lines)
+def _by_origin(entries: Sequence[Found]) -> list[Found]:
+    """Set ``me`` from a candidate's immediate vote for itself, and ``is_manual`` (None if no line shows it)."""
+    annotated = []
+    is_named = any(entry.name == "start" for entry in entries)
     last: dict[str, Found] = {}
     causes: dict[tuple[str, str], bool] = {}
-    for one in lines:
-        origin, told = one.line.origin, dict(one.told)
-        key = origin, told.get("group", "")
-        if one.name in ("manual", "odown"):
-            causes[key] = one.name == "manual"
-        elif one.name == "switch":
+    for entry in entries:
+        origin, fields = entry.line.origin, dict(entry.told)
+        key = origin, fields.get("group", "")
+        if entry.name in ("manual", "odown"):
+            causes[key] = entry.name == "manual"
+        elif entry.name == "switch":
             causes.pop(key, None)
-        elif one.name == "stand":
-            told["is_manual"] = causes.get(key)
+        elif entry.name == "stand":
+            fields["is_manual"] = causes.get(key)
             if causes.get(key):
                 del causes[key]
-        elif one.name == "vote" and origin in last and last[origin].name == "stand":
-            told["group"] = last[origin].told["group"]
-            told |= {} if is_named else {"me": told["leader"]}
-        last[origin] = one
-        made.append(replace(one, told=told))
-    return made
+        elif entry.name == "vote" and origin in last and last[origin].name == "stand":
+            fields["group"] = last[origin].told["group"]
+            fields |= {} if is_named else {"me": fields["leader"]}
+        last[origin] = entry
+        annotated.append(replace(entry, told=fields))
+    return annotated
 
 
-def _asked(lines: Sequence[Found]) -> Iterator[tuple[tuple[str, str], str]]:
-    """Each sentinel and epoch in which it asked for votes, and for which primary: it does until its failover ends."""
-    for origin in dict.fromkeys(one.line.origin for one in lines):
-        own = [one for one in lines if one.line.origin == origin]
-        me = next((one.told["me"] for one in own if one.told.get("me")), "")
+def _asked(entries: Sequence[Found]) -> Iterator[tuple[tuple[str, str], str]]:
+    """Yield ((sentinel, epoch), primary) for each epoch in which a sentinel had a failover in progress."""
+    for origin in dict.fromkeys(entry.line.origin for entry in entries):
+        log = [entry for entry in entries if entry.line.origin == origin]
+        me = next((entry.told["me"] for entry in log if entry.told.get("me")), "")
         epoch = ""
-        begun = {one.told.get("group"): one.name for one in reversed(own) if one.name in ("stand", *UNDER_WAY)}
+        begun = {entry.told.get("group"): entry.name for entry in reversed(log) if entry.name in ("stand", *UNDER_WAY)}
         groups = {group for group, name in begun.items() if group and name != "stand"}
-        for one in own:
-            me, epoch = one.told.get("me") or me, one.told["epoch"] if one.name == "epoch" else epoch
-            if one.name == "stand":
-                groups.add(one.told["group"])
-            elif one.name in ("abort", "no_replica", "switch", "start"):
-                groups = groups - {one.told["group"]} if one.name != "start" else set()
+        for entry in log:
+            me, epoch = entry.told.get("me") or me, entry.told["epoch"] if entry.name == "epoch" else epoch
+            if entry.name == "stand":
+                groups.add(entry.told["group"])
+            elif entry.name in ("abort", "no_replica", "switch", "start"):
+                groups = groups - {entry.told["group"]} if entry.name != "start" else set()
             yield from (((me, epoch), group) for group in groups if me)
 
 
 UNDER_WAY = ("win", "abort", "promote", "no_replica")
-"""Lines that only a sentinel writes which has begun a failover."""
+"""The lines that a sentinel writes only during its own failover."""

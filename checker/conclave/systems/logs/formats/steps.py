@@ -1,4 +1,4 @@
-"""A system's own log of steps: one JSON object for each, with ``node`` and whatever else is known of the step."""
+"""The generic log format: one JSON object per step, with ``node`` and whatever else is known about the step."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ def _find(line: Line) -> tuple[str, Told] | None:
 
 
 def _looks(line: Line) -> bool:
-    """Whether a line may be meant as a step. An object that has no key of one is other output."""
+    """Return whether a line may be meant as a step. Objects without a node are other output."""
     if line.fields:
         return (
             "level" not in line.fields
@@ -35,27 +35,27 @@ def _looks(line: Line) -> bool:
 
 def _read(members: Members) -> Logs:
     nodes: dict[Any, list[Event]] = {}
-    for found in (one for lines in members.found.values() for one in lines):
-        told, line = found.told["step"], found.line
-        if unknown := [key for key in told if key not in KEYS]:
+    for entry in (parsed for entries in members.found.values() for parsed in entries):
+        fields, line = entry.told["step"], entry.line
+        if unknown := [key for key in fields if key not in KEYS]:
             raise UsageError(f"{line.file}:{line.number}: {unknown[0]} is none of {', '.join(KEYS)}")
         for key in ("had", "has", "given"):
-            if not isinstance(told.get(key, {}), dict):
+            if not isinstance(fields.get(key, {}), dict):
                 raise UsageError(f'{line.file}:{line.number}: {key} names variables: {{"term": 3}}')
-        nodes.setdefault(told["node"], []).append(_event(told, line))
-    return Logs(dict(sorted(nodes.items(), key=lambda one: str(one[0]))))
+        nodes.setdefault(fields["node"], []).append(_event(fields, line))
+    return Logs(dict(sorted(nodes.items(), key=lambda item: str(item[0]))))
 
 
-def _event(told: Told, line: Line) -> Event:
-    message, sent = told.get("message", UNTOLD), told.get("sent", UNTOLD)
-    had, has, given = (told.get(key, {}) for key in ("had", "has", "given"))
-    time = _time(told.get("time", 0), line)
-    return Event(told["node"], told.get("step"), told.get("from"), message, sent, had, has, given, time, [line])
+def _event(fields: Told, line: Line) -> Event:
+    message, sent = fields.get("message", UNTOLD), fields.get("sent", UNTOLD)
+    had, has, given = (fields.get(key, {}) for key in ("had", "has", "given"))
+    time = _time(fields.get("time", 0), line)
+    return Event(fields["node"], fields.get("step"), fields.get("from"), message, sent, had, has, given, time, [line])
 
 
-def _time(told: Any, line: Line) -> float:
+def _time(value: Any, line: Line) -> float:
     try:
-        return datetime.fromisoformat(told).timestamp() if isinstance(told, str) else float(told)
+        return datetime.fromisoformat(value).timestamp() if isinstance(value, str) else float(value)
     except (TypeError, ValueError):
         raise UsageError(f"{line.file}:{line.number}: time is a number, or such as 2026-12-17T07:04:03.159Z") from None
 

@@ -1,7 +1,7 @@
-"""ZooKeeper's log (versions 3.4 to 3.9) as steps of ``models/zookeeper.py``.
+"""Parses the logs of ZooKeeper 3.4 to 3.9 into steps of ``models/zookeeper.py``.
 
-A server has two threads: one hears notifications, the other deals with them later. In the model both is one step. It is
-taken here where a server deals with a notification. Level INFO tells who leads, and not why: that takes DEBUG.
+One thread of a server receives notifications, and another processes them later. The model does both in one step, which
+is placed at the processing. Level INFO shows only who leads; the votes need level DEBUG.
 """
 
 from __future__ import annotations
@@ -61,41 +61,37 @@ _matching = matching(PATTERNS)
 
 
 def _find(line: Line) -> tuple[str, Told] | None:
-    found = _matching(line)
-    if found is None:
+    match = _matching(line)
+    if match is None:
         return None
-    name, told = found
-    if not told.get("me") and (me := MYID.search(line.message)):
-        told = {**told, "me": me[1]}
-    return {"hear_3_4": "hear", "send_3_9": "send"}.get(name, name), told
+    name, fields = match
+    if not fields.get("me") and (me := MYID.search(line.message)):
+        fields = {**fields, "me": me[1]}
+    return {"hear_3_4": "hear", "send_3_9": "send"}.get(name, name), fields
 
 
 class _Server(Telling):
-    """Makes steps of the lines of one server."""
-
     def __init__(self, name: str, cluster: _Cluster) -> None:
         super().__init__(name)
         self.cluster = cluster
         self.state = ""
-        """What the server does; nothing as long as its log has not told."""
+        """The server's state; empty until a line shows it."""
         self.is_up = False
         self.round = 0
         self.vote: dict[str, Any] = {}
         self.queue: list[Found] = []
-        """What it has heard, and not dealt with."""
+        """Notifications received and not yet processed."""
         self.heard: list[tuple[Event, Told]] = []
-        """All notifications that it has got."""
         self.votes: dict[str, dict[str, Any]] = {}
-        """What it has counted in this round."""
         self.waits = False
-        """Whether a majority votes as it does, so that it only waits for a better vote."""
+        """Whether a majority agrees with its vote, so that it only waits for a better one."""
         self.adopted: list[Found] = []
-        """Lines that tell of a new vote, until it is known which step that was."""
+        """Entries about a new vote that are not yet assigned to a step."""
 
     has_all = False
-    """Whether its log has all notifications that it may still deal with."""
+    """Whether the log contains every notification that the server may still process."""
 
-    def on_start(self, told: Told) -> None:
+    def on_start(self, fields: Told) -> None:
         self.has_all = True
         if self.is_up and self.steps:
             self.stop()
@@ -107,16 +103,16 @@ class _Server(Telling):
         elif not self.state:
             self.state = "DOWN"
         if not self.is_up or self.state == "DOWN":
-            self.is_up = self.following != "start"  # version 3.4 says so twice
+            self.is_up = self.following != "start"  # version 3.4 logs the start twice
         self.tell(What.STARTS, why="again" if self.steps else PERHAPS_AGAIN)
 
-    def on_state(self, told: Told) -> None:
-        if told["state"] != "LOOKING" and self.state in ("FOLLOWING", "LEADING") and told["state"] != self.state:
-            self.seen().had["state"] = told["state"]
-        self.lead(told["state"])
+    def on_state(self, fields: Told) -> None:
+        if fields["state"] != "LOOKING" and self.state in ("FOLLOWING", "LEADING") and fields["state"] != self.state:
+            self.seen().had["state"] = fields["state"]
+        self.lead(fields["state"])
 
     def lead(self, state: str) -> None:
-        """Who leads is told at any level, often twice."""
+        """Record a change of leadership. It is logged at every level, often twice."""
         if state == "LEADING" and self.leads is False:
             self.tell(What.LEADS, self.round)
         elif state != "LEADING" and self.leads:
@@ -124,52 +120,52 @@ class _Server(Telling):
         self.leads = state == "LEADING"
 
     def proposed(self) -> dict[str, Any]:
-        """How the server votes. All lines about a new vote have to tell the same."""
+        """Return the server's vote merged with the ``adopted`` entries, and clear these."""
         vote = dict(self.vote)
-        for one in self.adopted:
-            add(vote, "leader", one.told["leader"])
+        for entry in self.adopted:
+            add(vote, "leader", entry.told["leader"])
         self.adopted.clear()
         return {"vote": vote}
 
-    def on_look(self, told: Told) -> None:
-        """A new round. What it is called stands in the notifications that follow."""
+    def on_look(self, fields: Told) -> None:
+        """Start a round, whose number appears only in the notifications that follow."""
         self.lead("LOOKING")
         self.tell(What.SEEKS, self.round + 1)
         event = self.begin("look", message=None)
-        event.lines[:0] = [one.line for one in self.adopted]
+        event.lines[:0] = [entry.line for entry in self.adopted]
         event.given = {
-            "suspected": dict.fromkeys(self.cluster.names, True),  # a time-out may be wrong
-            "zxid": self.cluster.zxids[told["zxid"]],  # the log has grown since
+            "suspected": dict.fromkeys(self.cluster.names, True),  # a timeout may be wrong
+            "zxid": self.cluster.zxids[fields["zxid"]],  # the log has grown since
         }
         if self.state not in ("DOWN", "LOOKING"):
             event.given["state"] = "FOLLOWING"
-        self.vote = {"leader": self.name, "zxid": self.cluster.zxids[told["zxid"]]}
+        self.vote = {"leader": self.name, "zxid": self.cluster.zxids[fields["zxid"]]}
         event.has = {"state": "LOOKING"} | self.proposed()
         self.new = event
         self.state, self.waits = "LOOKING", False
         self.votes.clear()
 
     new: Event | None = None
-    """The step that has begun a round whose number is still to come."""
+    """The step that started a round whose number is not yet known."""
 
-    def on_propose(self, told: Told) -> None:
+    def on_propose(self, fields: Told) -> None:
         self.adopt()
 
     def adopt(self) -> None:
-        """The line is about a new vote. What is heard from here on may be an answer to it."""
+        """Record an entry about a new vote. Later notifications may be responses to it."""
         if not self.adopted:
             self.since = len(self.steps)
         self.adopted.append(self.found)
 
     since = 0
-    """How many steps came before the new vote."""
+    """Number of steps before the new vote."""
 
-    def on_send(self, told: Told) -> None:
-        """A server votes otherwise than before, or says again how it votes."""
+    def on_send(self, fields: Told) -> None:
+        """Handle a sent notification, which has a new vote or repeats the current one."""
         if self.state != "LOOKING":
             return
-        round, epoch = number(told["round"]), self.cluster.epochs[told["epoch"]]
-        vote = {"leader": told["leader"], "zxid": self.cluster.zxids[told["zxid"]], "epoch": epoch}
+        round, epoch = number(fields["round"]), self.cluster.epochs[fields["epoch"]]
+        vote = {"leader": fields["leader"], "zxid": self.cluster.zxids[fields["zxid"]], "epoch": epoch}
         if self.new is not None:
             self.new.lines.append(self.found.line)
             self.new.given |= {"epoch": epoch, "round": round - 1}
@@ -182,90 +178,89 @@ class _Server(Telling):
             self.seen().had.update(round=round, vote=vote)
         self.round, self.vote = round, vote
 
-    def on_hear(self, told: Told) -> None:
-        self.heard.append((self.begin(HEARD, told["sender"], self.cluster.message(told)), told))
-        if told["own"] == "LOOKING":
+    def on_hear(self, fields: Told) -> None:
+        self.heard.append((self.begin(HEARD, fields["sender"], self.cluster.message(fields)), fields))
+        if fields["own"] == "LOOKING":
             self.queue.append(self.found)
 
-    def on_compare(self, told: Told) -> None:
-        """In the final wait, a server compares what it hears, and forgets it. A better vote ends the wait."""
+    def on_compare(self, fields: Told) -> None:
+        """In the final wait, a server compares each notification and discards it. A better vote ends the wait."""
         if not self.waits:
-            return  # the next lines tell more
-        key = told["leader"], told["zxid"]
-        place = next((k for k, one in enumerate(self.queue) if (one.told["leader"], one.told["zxid"]) == key), None)
-        if place is None:
+            return  # the next lines show the step
+        key = fields["leader"], fields["zxid"]
+        index = next((k for k, e in enumerate(self.queue) if (e.told["leader"], e.told["zxid"]) == key), None)
+        if index is None:
             return
-        heard = self.queue.pop(place)
+        heard = self.queue.pop(index)
         if self.cluster.worth(self.cluster.message(heard.told)) > self.cluster.worth(self.vote):
             self.waits = False
             self.queue.append(heard)
 
-    def on_count(self, told: Told) -> None:
-        """A vote of a server that looks, too. What it has heard before that, it has dealt with."""
+    def on_count(self, fields: Told) -> None:
+        """Count the vote of another looking server. All earlier notifications have been processed by then."""
         if self.state != "LOOKING":
             return
         later = self.steps[self.since :] if self.adopted else []
         del self.steps[len(self.steps) - len(later) :]
-        self.deal_with(told)
+        self.deal_with(fields)
         self.steps += later
 
-    def deal_with(self, told: Told) -> None:
-        """The steps up to the one in which a server counts a vote."""
+    def deal_with(self, fields: Told) -> None:
+        """Add the steps for the queued notifications, up to the vote that is counted."""
         names = ("sender", "leader", "zxid", "round")
-        places = (k for k, one in enumerate(self.queue) if all(one.told[name] == told[name] for name in names))
-        place = next((k for k in places if self.queue[k].told["state"] == "LOOKING"), None)
-        if place is None and self.has_all:
-            event = self.count({**told, "state": "LOOKING"})
-            event.had["votes"] = f"this one, for {told['sender']} has not said so"
+        matches = (k for k, entry in enumerate(self.queue) if all(entry.told[name] == fields[name] for name in names))
+        index = next((k for k in matches if self.queue[k].told["state"] == "LOOKING"), None)
+        if index is None and self.has_all:
+            event = self.count({**fields, "state": "LOOKING"})
+            event.had["votes"] = f"this one, for {fields['sender']} has not said so"
             return
-        if place is None:  # it was heard before the log begins
-            place = 0
-            self.queue.insert(0, replace(self.found, told={**told, "state": "LOOKING"}))
-        earlier, note, self.queue = self.queue[:place], self.queue[place], self.queue[place + 1 :]
-        for one in earlier:
-            self.answer(one)
-        event = self.count(note.told)
-        event.lines.insert(0, note.line)
-        self.votes[told["sender"]] = event.message
-        alike = [one for one in self.votes.values() if one | self.vote == one and one["round"] == self.round]
-        self.waits = 2 * len(alike) > len(self.cluster.names)
+        if index is None:  # it was received before the log begins
+            index = 0
+            self.queue.insert(0, replace(self.found, told={**fields, "state": "LOOKING"}))
+        earlier, vote, self.queue = self.queue[:index], self.queue[index], self.queue[index + 1 :]
+        for entry in earlier:
+            self.answer(entry)
+        event = self.count(vote.told)
+        event.lines.insert(0, vote.line)
+        self.votes[fields["sender"]] = event.message
+        agreeing = [v for v in self.votes.values() if v | self.vote == v and v["round"] == self.round]
+        self.waits = 2 * len(agreeing) > len(self.cluster.names)
 
     def count(self, note: Told) -> Event:
-        """The server deals with a vote; what it has adopted since the last one belongs to that."""
+        """Add the step that counts a vote, together with the entries adopted since the previous one."""
         event = self.take("on_looking", note)
-        event.lines[:0] = [one.line for one in self.adopted]
+        event.lines[:0] = [entry.line for entry in self.adopted]
         event.has = {"round": self.round} | self.proposed()
         return event
 
     def take(self, step: str, note: Told) -> Event:
-        """The server deals with a notification."""
         event = self.begin(step, note["sender"], self.cluster.message(note))
-        event.given["waiting"] = False  # had a better vote not ended the final wait, nothing would count
+        event.given["waiting"] = False  # a vote counts only if a better one has ended the final wait
         self.heard.append((event, note))
         return event
 
-    def answer(self, one: Found) -> None:
-        """The server deals with what one said that has a leader."""
-        if one.told["state"] != "LOOKING":
-            event = self.take("on_answer", one.told)
-            event.lines[:] = [one.line]
+    def answer(self, entry: Found) -> None:
+        """Process a notification if its sender already has a leader."""
+        if entry.told["state"] != "LOOKING":
+            event = self.take("on_answer", entry.told)
+            event.lines[:] = [entry.line]
             if event.message["round"] == self.round:
-                self.votes[one.told["sender"]] = event.message
+                self.votes[entry.told["sender"]] = event.message
 
-    def on_leave(self, told: Told) -> None:
-        """The election is over: by a majority of votes, or since others have a leader."""
-        state = told["state"]
+    def on_leave(self, fields: Told) -> None:
+        """End the election, by a majority of votes or because the others have a leader."""
+        state = fields["state"]
         if self.state == "LOOKING":
-            has = {"state": state, "vote": {"leader": told["leader"]}}
+            has = {"state": state, "vote": {"leader": fields["leader"]}}
             rounds = {self.round}
             if self.waits:
                 self.begin("decide", message=None, has=has)
             else:
-                for one in self.queue:
-                    self.answer(one)
+                for entry in self.queue:
+                    self.answer(entry)
                 self.seen().had.update(has)
-                rounds |= {number(one.told["round"]) for one in self.queue}  # it may have joined a later one
-            self.cluster.led[self.name] |= {(state, told["leader"], round) for round in rounds}
+                rounds |= {number(entry.told["round"]) for entry in self.queue}  # it may have joined a later one
+            self.cluster.led[self.name] |= {(state, fields["leader"], round) for round in rounds}
         self.adopted.clear()
         self.queue.clear()
         self.waits, self.has_all = False, True
@@ -273,72 +268,69 @@ class _Server(Telling):
         self.lead(state)
 
     def stop(self) -> None:
-        """No more lines of this process. If it had told others of a new vote, it had adopted that."""
-        if any(one.name == "send" for one in self.adopted) and self.state == "LOOKING" and self.new is None:
-            told = {"sender": None, "state": "LOOKING", "round": f"{self.round:x}"}
-            last = next(one for one in reversed(self.adopted) if one.name == "send")
-            self.count({**last.told, **told})
+        """Finish the lines of one process. A new vote that it has sent must have been adopted."""
+        if any(entry.name == "send" for entry in self.adopted) and self.state == "LOOKING" and self.new is None:
+            fields = {"sender": None, "state": "LOOKING", "round": f"{self.round:x}"}
+            last = next(entry for entry in reversed(self.adopted) if entry.name == "send")
+            self.count({**last.told, **fields})
         self.adopted.clear()
 
 
 class _Cluster:
-    """What the lines of all servers tell together."""
-
     def __init__(self, members: Members) -> None:
-        told = members.told
+        records = members.told
         self.names = sorted([*members.found, *members.missing], key=lambda name: _id(members.ids.get(name, name)))
         self.missing = members.missing
-        self.zxids, self.epochs = _ranks(told, "zxid"), _ranks(told, "epoch")
+        self.zxids, self.epochs = _ranks(records, "zxid"), _ranks(records, "epoch")
         self.said: dict[str, set[tuple[str, int, str]]] = {}
-        """Of each server, what it has said while it looked: leader, round and epoch."""
+        """The (leader, round, epoch) triples that each server sent while looking."""
         self.changes: dict[str, set[tuple[str, int]]] = {}
-        """What it may have said besides, amid changes: half of the old, and half of the new."""
+        """The (leader, round) pairs that it may have sent during an update, mixing old and new values."""
         self.led: dict[str, set[tuple[str, str, int]]] = {name: set() for name in members.found}
-        """What it did after an election, who led, and in which round. Servers note that as they are read."""
+        """State, leader and round after each of its elections. The parsers fill this in."""
         self.first: dict[str, tuple[float, int]] = {}
-        """When its log tells of a round first, and of which: it may have said anything before."""
+        """Time and number of its first logged round. It may have sent anything before."""
         self.first_epoch: dict[str, int] = {}
-        for name, lines in members.found.items():
-            self._note(name, lines)
-        self.rounds = {name: {at for _, at, _ in said} for name, said in self.said.items()}
+        for name, entries in members.found.items():
+            self._note(name, entries)
+        self.rounds = {name: {round_ for _, round_, _ in sent} for name, sent in self.said.items()}
 
-    def _note(self, name: str, lines: Sequence[Found]) -> None:
-        said, changes = set(), set()
-        last, looks = ("", 0), False
-        for one in lines:
-            looks = looks or one.name == "look"
-            if one.name == "send" and looks:
-                now = one.told["leader"], number(one.told["round"])
-                said.add((*now, one.told["epoch"]))
-                self.first_epoch.setdefault(name, number(one.told["epoch"]))
-                if last[1] != now[1]:
-                    self.first.setdefault(name, (one.line.time, now[1]))
-                    changes |= {(last[0], now[1]), (now[0], last[1])}
-                last = now
-            if one.name == "leave" and looks:
-                last = one.told["leader"], last[1]
-                changes.add(last)  # the epoch of its leader is another than that of its vote
-        self.said[name], self.changes[name] = said, changes
+    def _note(self, name: str, entries: Sequence[Found]) -> None:
+        sent, torn = set(), set()
+        last, is_looking = ("", 0), False
+        for entry in entries:
+            is_looking = is_looking or entry.name == "look"
+            if entry.name == "send" and is_looking:
+                current = entry.told["leader"], number(entry.told["round"])
+                sent.add((*current, entry.told["epoch"]))
+                self.first_epoch.setdefault(name, number(entry.told["epoch"]))
+                if last[1] != current[1]:
+                    self.first.setdefault(name, (entry.line.time, current[1]))
+                    torn |= {(last[0], current[1]), (current[0], last[1])}
+                last = current
+            if entry.name == "leave" and is_looking:
+                last = entry.told["leader"], last[1]
+                torn.add(last)  # its leader's epoch differs from that of its vote
+        self.said[name], self.changes[name] = sent, torn
 
     def message(self, note: Told) -> dict[str, Any]:
-        """What a notification says."""
-        told: dict[str, Any] = {"leader": note["leader"], "round": number(note["round"])}
-        told["state"] = note.get("state") or "LOOKING"
+        """Convert a notification to the fields of a message of the model."""
+        message: dict[str, Any] = {"leader": note["leader"], "round": number(note["round"])}
+        message["state"] = note.get("state") or "LOOKING"
         if note.get("zxid"):
-            told["zxid"] = self.zxids[note["zxid"]]
+            message["zxid"] = self.zxids[note["zxid"]]
         if note.get("epoch"):
-            told["epoch"] = self.epochs[note["epoch"]]
-        return told
+            message["epoch"] = self.epochs[note["epoch"]]
+        return message
 
     def worth(self, vote: Mapping[str, Any]) -> tuple[int, ...]:
-        """The later epoch wins, then the longer log, then the higher server."""
+        """Order votes by epoch, then zxid, then server ID."""
         return vote.get("epoch", 0), vote["zxid"], self.names.index(vote["leader"])
 
     def is_amid(self, note: Told, time: float) -> bool:
-        """Whether a server may have said so without a line.
+        """Return whether the sender may have sent a notification without logging it.
 
-        That is so of the answers of those who have a leader, and of what is said while something changes: then it may
-        be half of the old and half of the new.
+        That holds for replies of servers that have a leader, and for notifications that mix old and new values.
         """
         sender, leader, round = note["sender"], note["leader"], number(note["round"])
         if sender is None:
@@ -350,7 +342,7 @@ class _Cluster:
         if epoch < self.first_epoch[sender] or (
             0 < epoch == self.first_epoch[sender] and round not in self.rounds[sender]
         ):
-            return True  # from a process before its log begins: rounds begin anew after a restart
+            return True  # sent by a process from before the log: a restart resets the round
         if (note.get("state") or "LOOKING") != "LOOKING":
             return (note["state"], leader, round) in self.led[sender]
         return (leader, round) in self.changes[sender] and (leader, round, note.get("epoch")) not in self.said[sender]
@@ -358,38 +350,37 @@ class _Cluster:
 
 UNKNOWN = 1 << 62
 NO_LOG, NO_LEADER = "8000000000000000", str(-(1 << 63))
-"""What an observer proposes."""
+"""The zxid and the leader that an observer proposes."""
 
 NO_STEPS = ("serve", "no_answer", "observe", "weights")
 
 
 def _id(name: str) -> int:
-    """The number of a server; one whose log does not tell it comes last."""
     return int(name) if name.isdigit() else UNKNOWN
 
 
-def _observes(lines: Sequence[Found]) -> bool:
-    """Whether a server has no vote: it says so, or proposes no log when it looks for a leader."""
-    states = {one.told.get("own") or one.told.get("state") for one in lines}
-    proposed = {one.told["zxid"] for one in lines if one.name == "look"}
-    says_so = "OBSERVING" in states or NO_LOG in proposed or any(one.name == "observe" for one in lines)
-    return says_so and proposed <= {NO_LOG} and not states & {"LEADING", "FOLLOWING"}
+def _observes(entries: Sequence[Found]) -> bool:
+    """An observer says that it is one, or proposes no zxid when it looks for a leader."""
+    states = {entry.told.get("own") or entry.told.get("state") for entry in entries}
+    proposed = {entry.told["zxid"] for entry in entries if entry.name == "look"}
+    is_declared = "OBSERVING" in states or NO_LOG in proposed or any(entry.name == "observe" for entry in entries)
+    return is_declared and proposed <= {NO_LOG} and not states & {"LEADING", "FOLLOWING"}
 
 
-def _read(every: Members) -> Logs:
-    observers = [name for name, lines in every.found.items() if _observes(lines)]
+def _read(unfiltered: Members) -> Logs:
+    observers = [name for name, entries in unfiltered.found.items() if _observes(entries)]
     notes = tuple(f"{name} is an observer: it has no vote, and is left out" for name in observers)
     voting = {
-        name: [one for one in lines if one.told.get("sender") not in observers and one.told.get("zxid") != NO_LOG]
-        for name, lines in every.found.items()
+        name: [e for e in entries if e.told.get("sender") not in observers and e.told.get("zxid") != NO_LOG]
+        for name, entries in unfiltered.found.items()
         if name not in observers
     }
     if not voting:
         raise UsageError(f"{listed(observers)} only observes elections: give the logs of the servers that vote")
     logs = _steps(
-        replace(every, found={name: [one for one in own if one.name not in NO_STEPS] for name, own in voting.items()})
+        replace(unfiltered, found={name: [e for e in log if e.name not in NO_STEPS] for name, log in voting.items()})
     )
-    return replace(logs, notes=notes, evidence=evidence(replace(every, found=voting)), term="round")
+    return replace(logs, notes=notes, evidence=evidence(replace(unfiltered, found=voting)), term="round")
 
 
 def _steps(members: Members) -> Logs:
@@ -398,34 +389,34 @@ def _steps(members: Members) -> Logs:
     for server in servers:
         server.read(members.found[server.name])
         server.stop()
-    for event, note in (one for server in servers for one in server.heard):
+    for event, note in (receipt for server in servers for receipt in server.heard):
         event.unlogged = cluster.is_amid(note, event.time)
-    facts = tuple(fact for one in servers for fact in one.facts)
-    brief = [
+    facts = tuple(fact for server in servers for fact in server.facts)
+    info_only = [
         name
-        for name, lines in members.found.items()
-        if "look" in (told := {one.name for one in lines}) and not told & {"send", "propose", "count"}
+        for name, entries in members.found.items()
+        if "look" in (kinds := {entry.name for entry in entries}) and not kinds & {"send", "propose", "count"}
     ]
-    if brief:
-        nothing: dict[Any, list[Event]] = {name: [] for name in cluster.names}
+    if info_only:
+        empty: dict[Any, list[Event]] = {name: [] for name in cluster.names}
         return Logs(
-            nothing, _parameters(cluster), complete=True, facts=facts, missing=cluster.missing, hint=_hint(brief)
+            empty, _parameters(cluster), complete=True, facts=facts, missing=cluster.missing, hint=_hint(info_only)
         )
-    steps: dict[Any, list[Event]] = {one.name: one.steps for one in servers}
+    steps: dict[Any, list[Event]] = {server.name: server.steps for server in servers}
     nodes = {name: steps.get(name, []) for name in cluster.names}
     return Logs(nodes, _parameters(cluster), complete=True, facts=facts, missing=cluster.missing)
 
 
-def _hint(brief: Sequence[str]) -> str:
+def _hint(servers: Sequence[str]) -> str:
     return (
-        f"the log of {', '.join(brief)} is at level INFO, which does not tell how servers vote: set the logger "
+        f"the log of {', '.join(servers)} is at level INFO, which does not tell how servers vote: set the logger "
         f"{LOGGER} to DEBUG, with the line log4j.logger.{LOGGER}=DEBUG in log4j.properties (up to 3.7), or "
         f'<logger name="{LOGGER}" level="DEBUG"/> in logback.xml'
     )
 
 
 def _parameters(cluster: _Cluster) -> dict[str, Any]:
-    rounds = [at for said in cluster.said.values() for _, at, _ in said]
+    rounds = [round_ for sent in cluster.said.values() for _, round_, _ in sent]
     return {
         "rounds": max(rounds, default=0) + 2,
         "epochs": len(cluster.epochs) + 1,
@@ -438,11 +429,11 @@ def _parameters(cluster: _Cluster) -> dict[str, Any]:
     }
 
 
-def _ranks(told: Sequence[Told], name: str) -> Mapping[str, int]:
-    """Numbers as the logs write them, in order: those that no log speaks of are left out."""
-    known = {one[name] for one in told if one.get(name)}
-    ranks = {one: rank for rank, one in enumerate(sorted({number(one) for one in known}))}
-    return {one: ranks[number(one)] for one in known}
+def _ranks(records: Sequence[Told], name: str) -> Mapping[str, int]:
+    """Map each logged hexadecimal value of a field to its rank among all of them."""
+    texts = {fields[name] for fields in records if fields.get(name)}
+    ranks = {value: rank for rank, value in enumerate(sorted({number(value) for value in texts}))}
+    return {text: ranks[number(text)] for text in texts}
 
 
 FORMAT = Format(

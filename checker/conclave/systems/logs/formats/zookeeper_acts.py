@@ -1,7 +1,7 @@
-"""What the lines of ZooKeeper say, for the rules of an election.
+"""Extracts acts from the logs of ZooKeeper.
 
-Rounds begin anew after a restart, and two servers may be LEADING in one round. The term is the epoch, which a leader
-begins once a quorum follows it.
+Rounds restart with a server, and two servers may be LEADING in one round. The term is therefore the epoch, which a
+leader starts once a quorum follows it.
 """
 
 from __future__ import annotations
@@ -14,42 +14,40 @@ from conclave.systems.logs.format import Found, Members, Told
 
 
 def evidence(members: Members) -> Evidence:
-    """The acts of all servers that vote."""
     by_majority = not members.has("weights")
-    acts = {name: list(_Server(name, lines, by_majority).acts()) for name, lines in members.found.items()}
+    acts = {name: list(_Server(name, entries, by_majority).acts()) for name, entries in members.found.items()}
     return Evidence(acts, members.unsure, term="epoch")
 
 
-def number(told: str) -> int:
-    """A number in hexadecimal; a negative one tells that there is none yet."""
-    found = int(told, 16)
-    return 0 if found >> 63 else found
+def number(text: str) -> int:
+    """Parse a 64-bit hexadecimal number. A negative one means "none yet", and becomes 0."""
+    value = int(text, 16)
+    return 0 if value >> 63 else value
 
 
 class _Server:
     """Follows one server through its elections."""
 
-    def __init__(self, name: str, lines: Sequence[Found], by_majority: bool) -> None:
-        self.name, self.lines, self.by_majority = name, lines, by_majority
-        self.tells_end = any(one.name == "leave" for one in lines)
+    def __init__(self, name: str, entries: Sequence[Found], by_majority: bool) -> None:
+        self.name, self.lines, self.by_majority = name, entries, by_majority
+        self.tells_end = any(entry.name == "leave" for entry in entries)
         self.is_whole = False
-        """Whether the log has all notifications that the server can deal with in this election."""
+        """Whether the log contains every notification that the server can process in this election."""
         self.named: dict[str, set[str]] = {}
-        """The servers that have named each leader."""
+        """The servers that have voted for each leader."""
         self.last: Told | None = None
         """The last notification, which may stay in the queue when an election ends."""
         self.voters = {name}
         self.looks = False
         self.own: tuple[int, int] | None = None
-        """The epoch and the log with which it began the election."""
+        """The epoch and zxid with which it started the election."""
         self.vote = name
 
     def acts(self) -> Iterator[Act]:
-        """All of them."""
         leading: Act | None = None  # a notification may be stale, so it only counts if the server then follows
-        for one in self.lines:
-            line, told = one.line, one.told
-            match one.name:
+        for entry in self.lines:
+            line, fields = entry.line, entry.told
+            match entry.name:
                 case "start":
                     yield Act(Does.START, line)
                     self.end()
@@ -58,57 +56,58 @@ class _Server:
                     self.looks, self.own, self.vote = True, None, self.name
                     leading = None
                 case "send" if self.looks:
-                    yield from self.send(one)
+                    yield from self.send(entry)
                 case "hear" | "count":
-                    ballot = told["leader"], number(told["zxid"]), number(told["round"])
-                    yield Act(Does.HEAR if one.name == "hear" else Does.COUNT, line, other=told["sender"], its=ballot)
-                    self.named.setdefault(told["leader"], set()).add(told["sender"])
-                    if told.get("state") == "LEADING" and self.looks:
-                        leading = Act(Does.IMPLY, line, other=told["leader"])
-                    self.last = told if one.name == "hear" else self.last
+                    ballot = fields["leader"], number(fields["zxid"]), number(fields["round"])
+                    yield Act(
+                        Does.HEAR if entry.name == "hear" else Does.COUNT, line, other=fields["sender"], its=ballot
+                    )
+                    self.named.setdefault(fields["leader"], set()).add(fields["sender"])
+                    if fields.get("state") == "LEADING" and self.looks:
+                        leading = Act(Does.IMPLY, line, other=fields["leader"])
+                    self.last = fields if entry.name == "hear" else self.last
                 case "no_answer" if self.looks:
-                    self.voters.add(told["target"])
-                    yield Act(Does.MISS, line, other=told["target"], voters=len(self.voters), why=SILENT)
+                    self.voters.add(fields["target"])
+                    yield Act(Does.MISS, line, other=fields["target"], voters=len(self.voters), why=SILENT)
                 case "leave":
-                    yield self.win(one, told["leader"])
-                    yield Act(Does.IMPLY, line, other=told["leader"])
-                    yield from [Act(Does.LEAD, line)] if told["state"] == "LEADING" else []
-                case "state" if told["state"] != "LOOKING":
-                    yield from [leading] if leading and told["state"] == "FOLLOWING" and not self.tells_end else []
+                    yield self.win(entry, fields["leader"])
+                    yield Act(Does.IMPLY, line, other=fields["leader"])
+                    yield from [Act(Does.LEAD, line)] if fields["state"] == "LEADING" else []
+                case "state" if fields["state"] != "LOOKING":
+                    yield from [leading] if leading and fields["state"] == "FOLLOWING" and not self.tells_end else []
                     if not self.tells_end or (self.looks and self.own is None):
-                        yield self.win(one, self.name if told["state"] == "LEADING" else None)
-                    elif told["state"] == "LEADING":
+                        yield self.win(entry, self.name if fields["state"] == "LEADING" else None)
+                    elif fields["state"] == "LEADING":
                         yield Act(Does.LEAD, line)
                     self.is_whole = True
                 case "serve":
-                    yield Act(Does.WIN, line, number(told["first"]) >> 32)
+                    yield Act(Does.WIN, line, number(fields["first"]) >> 32)
         if self.looks:
             heard = {sender for senders in self.named.values() for sender in senders}
             votes, voters = len(self.named.get(self.vote, set()) | {self.name}), len(self.voters | heard)
             yield Act(Does.FAIL, self.lines[-1].line, votes=votes, voters=voters, why="has no leader when its log ends")
 
-    def send(self, found: Found) -> Iterator[Act]:
-        """The first notification of an election is for the server itself."""
-        told = found.told
-        vote = number(told["epoch"]), number(told["zxid"])
-        self.voters.add(told["target"])
+    def send(self, entry: Found) -> Iterator[Act]:
+        """Yield the acts of a sent notification. The first one of an election is a vote for the server itself."""
+        fields = entry.told
+        vote = number(fields["epoch"]), number(fields["zxid"])
+        self.voters.add(fields["target"])
         if self.own is None:
             self.own = vote
-            yield Act(Does.TERM, found.line, vote[0]) if any(vote) else Act(Does.RESET, found.line)
-            yield Act(Does.YIELD, found.line)
-        elif told["leader"] != self.vote:
-            yield Act(Does.VOTE, found.line, other=told["leader"], own=self.own, its=vote)
-        self.vote = told["leader"]
+            yield Act(Does.TERM, entry.line, vote[0]) if any(vote) else Act(Does.RESET, entry.line)
+            yield Act(Does.YIELD, entry.line)
+        elif fields["leader"] != self.vote:
+            yield Act(Does.VOTE, entry.line, other=fields["leader"], own=self.own, its=vote)
+        self.vote = fields["leader"]
 
-    def win(self, found: Found, leader: str | None) -> Act:
-        """The election ends. While the configuration changes, half of the servers that are asked may be enough."""
-        is_told = self.is_whole and self.looks and self.by_majority and leader is not None and bool(self.named)
-        votes = len(self.named.get(leader or "", set()) | {self.name}) if is_told else None
-        act = Act(Does.WIN, found.line, other=leader, votes=votes, needed=(len(self.voters) + 1) // 2)
+    def win(self, entry: Found, leader: str | None) -> Act:
+        """End the election. During a reconfiguration, half of the contacted servers may be a quorum."""
+        is_countable = self.is_whole and self.looks and self.by_majority and leader is not None and bool(self.named)
+        votes = len(self.named.get(leader or "", set()) | {self.name}) if is_countable else None
+        act = Act(Does.WIN, entry.line, other=leader, votes=votes, needed=(len(self.voters) + 1) // 2)
         self.end()
         return act
 
     def end(self) -> None:
-        """Nothing that was heard counts any more."""
         self.named = {} if self.last is None else {self.last["leader"]: {self.last["sender"]}}
         self.is_whole, self.looks, self.voters = True, False, {self.name}
