@@ -101,7 +101,7 @@ class Step(NamedTuple):
 
 
 class Behavior:
-    """The local states and steps found so far. ``may_crash`` tells for each actor whether it can crash mid-step."""
+    """The local states and steps found so far. ``may_crash`` says for each actor whether it can crash mid-step."""
 
     def __init__(self, config: Cast, may_crash: Sequence[bool]) -> None:
         self.cast, self.may_crash = config, may_crash

@@ -43,7 +43,8 @@ def at_random(pair: Pair, runs: int, title: str) -> Difference | None:
             raise
 
     test_key = f"{title} {getattr(pair.start, '__qualname__', '')}"
-    follow._hypothesis_internal_add_digest = test_key.encode()  # type: ignore[attr-defined]  # as pytest tells cases apart
+    # as pytest does to distinguish test cases
+    follow._hypothesis_internal_add_digest = test_key.encode()  # type: ignore[attr-defined]
     configure = settings(
         max_examples=runs,
         phases=[Phase.reuse, Phase.generate],

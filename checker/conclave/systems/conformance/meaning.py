@@ -79,10 +79,10 @@ def _variant(value_type: UnionType, value: Any, default: Plain) -> Plain:
             f"{value!r} may be {' or '.join(names)}: use a class of that name, or a dictionary with "
             f'"class": "{names[0]}"'
         )
-    default_kind, fallback = (None, UNKNOWN) if default is UNKNOWN else value_type.variant(default)
+    default_variant, fallback = (None, UNKNOWN) if default is UNKNOWN else value_type.variant(default)
     (match,) = matches
     return value_type.of_variant(
-        value_type.variants.index(match), meaning(match, given, fallback if default_kind == match else UNKNOWN)
+        value_type.variants.index(match), meaning(match, given, fallback if default_variant == match else UNKNOWN)
     )
 
 

@@ -28,7 +28,7 @@ MOST_KEPT = 20_000
 
 
 class Order(Enum):
-    """Strategies for choosing the next node, if several can proceed."""
+    """Strategies for choosing the node that proceeds next, if several can."""
 
     PLAIN = "who logged first, and nobody sends anything unseen before a line needs it"
     BY_TIME = "who logged first"
@@ -38,7 +38,7 @@ class Order(Enum):
 
 @dataclass(eq=False)
 class Point:
-    """A state of the model, with the number of explained events of each node in ``positions``."""
+    """A point of the search: a state of the model, and in ``positions`` the number of explained events per node."""
 
     at: tuple[int, ...]
     state: State
@@ -78,7 +78,7 @@ class Search:
         self.is_short = sum(map(len, self.logs)) <= MOST_KEPT
 
     def explain(self, initial: State) -> Point:
-        """Return the search node that explains the most events."""
+        """Return the point that explains the most events."""
         best = Point((0,) * len(self.logs), initial)
         visited: dict[object, None] = {}
         stack = deque([iter([best])])
@@ -161,10 +161,10 @@ class Search:
         return before[-1] if before else event.time
 
     def _next(self, point: Point) -> Iterator[Point]:
-        """Yield the nodes that explain one more event, after hidden steps if needed. Faults are tried last."""
+        """Yield the points that explain one more event, after hidden steps if needed. Faults are tried last."""
         pending = self.pending(point)
         if self.unseen is None:
-            is_found = False
+            has_match = False
             for k, event in pending:
                 matches = self._explained(point, k, event, [], point.state)
                 first = next(matches, None)
@@ -173,8 +173,8 @@ class Search:
                     yield from matches
                     if self.order is not Order.ALL:
                         return
-                    is_found = True
-            if is_found:
+                    has_match = True
+            if has_match:
                 return
             if point.missing < self.missing:
                 for _, event in pending:

@@ -66,7 +66,7 @@ def _acts(name: str, entries: Sequence[Found], logs_votes: bool) -> Iterator[Act
                     why = f"refused ({fields['why'][:LONGEST]})" if fields["why"] else SILENT
                     yield Act(Does.MISS, line, term, sender, voters=len(asked) + 1, why=why)
             case "request":
-                if fields["addresses"] and not voters:  # the status does not tell which members have no vote
+                if fields["addresses"] and not voters:  # the status does not show which members are non-voting
                     yield Act(Does.SIZE, line, voters=min(len(fields["addresses"]), MOST_VOTERS))
                 kind = Does.VOTE if fields["granted"] else Does.REFUSE
                 yield Act(

@@ -273,8 +273,8 @@ def _read(by_id: Members) -> Logs:
         )
     nameless = _nameless(members)
     if nameless and any(name not in members.down and not name.startswith(UNNAMED) for name in members.missing):
-        whose = f"whose log{'s' if len(nameless) > 1 else ''} {listed(nameless)} {'are' if len(nameless) > 1 else 'is'}"
-        return replace(logs, hint=f"no line tells {whose}: add the older part, with 'Sentinel ID is'")
+        which = f"whose log{'s' if len(nameless) > 1 else ''} {listed(nameless)} {'are' if len(nameless) > 1 else 'is'}"
+        return replace(logs, hint=f"no line tells {which}: add the older part, with 'Sentinel ID is'")
     return logs
 
 
