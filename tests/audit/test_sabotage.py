@@ -56,7 +56,7 @@ def test_the_same_models_pass_without_sabotage(sabotage):
     assert outcome is (Outcome.MODEL_ERROR if sabotage.line.startswith("assert") else Outcome.HOLDS)
 
 
-def test_the_message_says_what_each_side_made_of_the_line(monkeypatch):
+def test_the_message_shows_the_result_of_each_side(monkeypatch):
     OF_STEPS[0].apply(monkeypatch)
     lines = error_of(model_with(3, OF_STEPS[0].line), ["fine"]).splitlines()
     assert lines[0].endswith(".py:25: the compiled model differs from Python in the step act(), so there is no verdict")

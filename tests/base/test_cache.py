@@ -21,7 +21,7 @@ def folders(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> tuple[Path, Path
     return usual, temporary
 
 
-def test_what_is_kept_is_found_again(folders: tuple[Path, Path]) -> None:
+def test_cached_content_is_read_back(folders: tuple[Path, Path]) -> None:
     path = cache_directory() / "found" / "one"
     assert read_kept(path) is None
     assert keep(path, b"something")
@@ -29,7 +29,7 @@ def test_what_is_kept_is_found_again(folders: tuple[Path, Path]) -> None:
     assert path.exists() and not [*folders[1].iterdir()]
 
 
-def test_a_place_that_cannot_be_written_has_a_substitute(folders: tuple[Path, Path]) -> None:
+def test_an_unwritable_cache_has_a_fallback(folders: tuple[Path, Path]) -> None:
     folders[0].write_text("not a folder")
     path = cache_directory() / "found" / "one"
     assert keep(path, b"something")

@@ -17,27 +17,27 @@ from conclave.runs.verdict import Outcome, Run
 from conclave.smt.effort import METHODS
 
 
-def test_without_a_deadline_work_goes_on() -> None:
+def test_without_a_deadline_work_continues() -> None:
     keep_going()
     with until(Deadline()):
         keep_going()
 
 
 @pytest.mark.parametrize(("outer", "inner"), [(0.0, None), (None, 0.0), (0.0, 100.0)])
-def test_work_within_other_work_has_both_deadlines(outer: float | None, inner: float | None) -> None:
+def test_nested_work_has_both_deadlines(outer: float | None, inner: float | None) -> None:
     with until(Deadline(outer)), until(Deadline(inner)), pytest.raises(GaveUp, match="out of time after 0 s"):
         keep_going()
     keep_going()
 
 
-def test_the_deadline_of_a_part_ends_with_it() -> None:
+def test_an_inner_deadline_ends_with_its_block() -> None:
     with until(Deadline()):
         with until(Deadline(0.0)):
             pass
         keep_going()
 
 
-def test_an_interrupt_is_noted_and_raised_by_who_asks_next() -> None:
+def test_an_interrupt_is_raised_at_the_next_poll() -> None:
     before = signal.getsignal(signal.SIGINT)
     with until(Deadline()):
         os.kill(os.getpid(), signal.SIGINT)
@@ -49,7 +49,7 @@ def test_an_interrupt_is_noted_and_raised_by_who_asks_next() -> None:
     assert signal.getsignal(signal.SIGINT) is before
 
 
-def test_an_interrupt_of_a_part_interrupts_the_whole() -> None:
+def test_an_inner_interrupt_interrupts_outer_work() -> None:
     before = signal.getsignal(signal.SIGINT)
     whole, part, later = Deadline(), Deadline(), Deadline()
     with until(whole):
@@ -68,7 +68,7 @@ def test_an_interrupt_of_a_part_interrupts_the_whole() -> None:
     assert signal.getsignal(signal.SIGINT) is before
 
 
-def test_an_interrupt_that_nobody_has_asked_about_is_not_lost() -> None:
+def test_an_interrupt_that_is_never_polled_is_not_lost() -> None:
     is_over = False
     with pytest.raises(Interrupted), until(Deadline()):
         os.kill(os.getpid(), signal.SIGINT)
@@ -111,7 +111,7 @@ class Slow:
             pass
 
 
-def test_a_deadline_waits_for_what_is_being_deleted(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_deadline_does_not_fire_in_a_finalizer(monkeypatch: pytest.MonkeyPatch) -> None:
     dropped: list[object] = []
     monkeypatch.setattr(sys, "unraisablehook", dropped.append)
     with pytest.raises(GaveUp), time_limit(Deadline(0.0)):
@@ -121,7 +121,7 @@ def test_a_deadline_waits_for_what_is_being_deleted(monkeypatch: pytest.MonkeyPa
     assert dropped == []
 
 
-def test_no_deadline_outlives_work_that_was_interrupted_on_the_border_of_a_block() -> None:
+def test_no_deadline_leaks_after_an_interrupt_at_a_block_boundary() -> None:
     from conclave.base.deadline import within
 
     with time_limit(Deadline()), within(Deadline(0.0)):

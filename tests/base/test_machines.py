@@ -146,7 +146,7 @@ def killed(times: int, marks: Path) -> int:
 
 
 @pytest.mark.full
-def test_what_is_killed_is_tried_once_more(cluster: str, tmp_path: Path) -> None:
+def test_a_killed_task_is_retried_once(cluster: str, tmp_path: Path) -> None:
     for times in (1, 2):
         (tmp_path / str(times)).mkdir()
     with machines(cluster, {}) as there:
@@ -159,7 +159,7 @@ def test_what_is_killed_is_tried_once_more(cluster: str, tmp_path: Path) -> None
 
 
 @pytest.mark.full
-def test_what_is_going_on_ends_with_an_interrupt(cluster: str) -> None:
+def test_an_interrupt_cancels_running_tasks(cluster: str) -> None:
     with pytest.raises(KeyboardInterrupt), machines(cluster, {}) as there:
         there.submit(time.sleep, 0).result(timeout=100)
         endless = there.submit(time.sleep, 600)
@@ -170,7 +170,7 @@ def test_what_is_going_on_ends_with_an_interrupt(cluster: str) -> None:
         endless.result(timeout=100)
 
 
-def test_another_conclave_does_no_work() -> None:
+def test_another_version_of_conclave_is_rejected() -> None:
     with pytest.raises(UsageError, match="another version of Conclave: install the same on all machines"):
         demand_same("another")
 

@@ -52,7 +52,7 @@ def test_a_process_ends_that_takes_too_much_memory() -> None:
     assert subprocess.run([sys.executable, "-c", code], timeout=60).returncode == 1
 
 
-def test_what_its_parent_takes_does_not_count() -> None:
+def test_the_parents_memory_does_not_count() -> None:
     code = """if True:
         import subprocess, sys
         much = bytearray(b"x") * (300 << 20)

@@ -33,7 +33,7 @@ def test_a_pipe_or_a_device_is_written_into(tmp_path: Path) -> None:
     assert read == ["text"]
 
 
-def test_a_link_goes_on_leading_to_its_file(tmp_path: Path) -> None:
+def test_a_symbolic_link_is_preserved(tmp_path: Path) -> None:
     (tmp_path / "there").mkdir()
     target, link = tmp_path / "there" / "file", tmp_path / "link"
     link.symlink_to(target)

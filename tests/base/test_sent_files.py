@@ -23,7 +23,7 @@ class Counter(Model):
 """
 
 
-def test_a_model_is_found_where_it_never_stood(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_sent_model_is_found_at_its_original_path(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     folder = tmp_path / "mine"
     folder.mkdir()
     (folder / "counter.py").write_text(MODEL)
@@ -44,7 +44,7 @@ def test_a_model_is_found_where_it_never_stood(tmp_path: Path, monkeypatch: pyte
     assert Path.cwd() == folder
 
 
-def test_what_everybody_has_is_not_sent() -> None:
+def test_shipped_files_are_not_sent() -> None:
     elsewhere = Path("/another/machine/conclave")
     with SentFiles({}, Path.cwd(), elsewhere).at_hand():
         assert here(elsewhere / "models" / "bully.py") == PACKAGE / "models" / "bully.py"

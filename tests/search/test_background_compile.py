@@ -59,7 +59,7 @@ def test_well_compiled_code_stays() -> None:
     assert better._made is None
 
 
-def test_in_company_good_code_comes_later() -> None:
+def test_optimization_starts_later_on_shared_cores() -> None:
     """With a core to spare it is made early; where it would keep others from their work, only for a long search."""
     native = compile_native(compile_model(ChangRoberts(n=3)), optimized=False)
     alone, in_company = (

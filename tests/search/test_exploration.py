@@ -30,7 +30,7 @@ def states_of(model: Model) -> Run:
     return ask(Request(model, "model", [], MEMORY))
 
 
-def test_figures_of_rules_add_up() -> None:
+def test_rule_statistics_add_up() -> None:
     run = states_of(ChangRoberts(n=4))
     assert run.figures is not None
     assert sum(rule.taken for rule in run.rules) == run.figures.transitions
@@ -60,7 +60,7 @@ def test_a_model_error_stops_the_search() -> None:
     assert run.verdict("small").outcome is Outcome.VIOLATED
 
 
-def test_properties_that_cannot_be_told_of_after_a_model_error_are_unknown() -> None:
+def test_undecided_properties_are_unknown_after_a_model_error() -> None:
     run = states_of(Counter(most=2, slack=1))
     assert run.verdict(NO_MODEL_ERROR.name).outcome is Outcome.MODEL_ERROR
     assert run.verdict("small").outcome is Outcome.UNKNOWN
@@ -79,7 +79,7 @@ def test_a_rule_that_never_fires_is_noted() -> None:
     assert states_of(Counter(most=3)).notes == ("rules that were never enabled, and so not checked: never",)
 
 
-def test_out_of_memory_is_unknown_and_says_how_to_go_on() -> None:
+def test_out_of_memory_is_unknown_with_a_remedy() -> None:
     identities = tuple(3 * i % 13 + 1 for i in range(13))
     model = ChangRoberts(n=13, identities=identities)
     exploration = explore(Request(model, memory=8 << 20), choose(model).states)
@@ -90,7 +90,7 @@ def test_out_of_memory_is_unknown_and_says_how_to_go_on() -> None:
     assert "not exhaustive" in verdict.scope
 
 
-def test_no_memory_to_begin_with_is_told_with_a_remedy() -> None:
+def test_too_little_memory_to_start_is_reported_with_a_remedy() -> None:
     run = ask(Request(ChangRoberts(n=8), "model", [], 2 << 20))
     for verdict in run.verdicts:
         assert verdict.outcome is Outcome.UNKNOWN
@@ -108,7 +108,7 @@ def test_more_states_than_numbers(monkeypatch: pytest.MonkeyPatch) -> None:
     assert "more states than can be numbered after" in why_stopped(exploration)
 
 
-def test_an_interrupt_is_unknown_and_says_how_far_it_came() -> None:
+def test_an_interrupt_is_unknown_and_reports_progress() -> None:
     identities = tuple(3 * i % 14 + 1 for i in range(14))
 
     def interrupt(progress: Progress) -> None:
@@ -130,7 +130,7 @@ def test_choosing_properties() -> None:
     assert [one.name for one in choose(Counter()).states] == ["small", "divides"]
 
 
-def test_what_many_properties_take(tmp_path: Path) -> None:
+def test_the_cost_of_many_properties(tmp_path: Path) -> None:
     """Seconds, where it took minutes as long as each was looked for among all functions, and asked about all."""
     invariants = [f"    @invariant\n    def p{k}(self): return self.x != {k} or {k} % 2 == 0\n" for k in range(1500)]
     (tmp_path / "many.py").write_text(

@@ -72,7 +72,7 @@ def test_a_model_error_from_disk(tmp_path: Path) -> None:
     assert verdict.trace is not None
 
 
-def test_another_model_goes_not_on_from_a_checkpoint(tmp_path: Path) -> None:
+def test_another_model_cannot_resume_a_checkpoint(tmp_path: Path) -> None:
     def interrupt(progress: object) -> None:
         raise KeyboardInterrupt
 

@@ -67,7 +67,7 @@ def reference() -> MemorySearch:
 
 
 @pytest.mark.parametrize("memory", [SMALL, MEDIUM])
-def test_where_memory_ends_a_search_goes_on_from_disk(memory: int, tmp_path: Path) -> None:
+def test_a_search_moves_to_disk_when_memory_runs_out(memory: int, tmp_path: Path) -> None:
     long = ResumableSearch(ten(), memory, tmp_path)
     began_in_memory = isinstance(long.current, MemorySearch)
     while long.advance(0.05) is Status.RUNNING:
@@ -99,7 +99,7 @@ def killed_again_and_again(directory: Path, memory: int, pause: float) -> tuple[
 
 
 @pytest.mark.parametrize("memory", [SMALL, MEDIUM, 1 << 28])
-def test_a_search_is_taken_up_again_with_the_same_outcome(memory: int, tmp_path: Path) -> None:
+def test_a_resumed_search_has_the_same_outcome(memory: int, tmp_path: Path) -> None:
     directory = tmp_path / "kept"
     long, again = killed_again_and_again(directory, memory, 0.002)
     assert again > 3
@@ -113,7 +113,7 @@ def test_a_search_is_taken_up_again_with_the_same_outcome(memory: int, tmp_path:
     assert not directory.exists()
 
 
-def test_what_was_in_memory_may_go_on_from_disk(tmp_path: Path) -> None:
+def test_an_in_memory_checkpoint_can_resume_on_disk(tmp_path: Path) -> None:
     long = ResumableSearch(ten(), 1 << 28, None, Checkpoint(tmp_path, {}), every=0)
     while not long.current.depth >= 9:
         long.advance(0.001)
@@ -131,7 +131,7 @@ def test_what_was_in_memory_may_go_on_from_disk(tmp_path: Path) -> None:
 
 @settings(max_examples=cases(25))
 @given(tables(), st.tuples(*[st.integers(0, 15)] * 3), st.integers(0, 3))
-def test_random_tables_taken_up_again_at_any_level(table: dict[str, Any], masks: tuple[int, int, int], n: int) -> None:
+def test_random_tables_resumed_at_any_level(table: dict[str, Any], masks: tuple[int, int, int], n: int) -> None:
     machine, naive = table_machine(**table), Naive(table, masks)
     subject = SearchProblem(*machine.arguments(), *masks)
     with TemporaryDirectory() as directory:
@@ -183,7 +183,7 @@ def test_a_full_disk_ends_the_search_and_breaks_nothing(tmp_path: Path, monkeypa
     long.close(is_done=True)
 
 
-def test_a_search_in_memory_goes_on_where_no_checkpoint_can_be_written(
+def test_an_in_memory_search_continues_if_a_checkpoint_cannot_be_written(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     from conclave.search.disk import files

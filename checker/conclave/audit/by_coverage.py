@@ -1,4 +1,4 @@
-"""The audit of a complete search: a state for each branch that is taken anywhere, then random states."""
+"""Audits a complete search on one state for each covered branch, and then on random states."""
 
 from __future__ import annotations
 
@@ -54,7 +54,7 @@ def audit_search(exploration: Exploration) -> tuple[UnreachedLines, ...]:
 
 
 def _in_random_order(exploration: Exploration) -> Iterator[Words]:
-    """All states, in strides of the golden ratio, so that the first few are already spread over all depths."""
+    """Yield all states in golden-ratio strides, so that the first few already cover all depths."""
     search = exploration.search.all_in_memory
     stride = int(0.618 * search.states) or 1
     while gcd(stride, search.states) != 1:
@@ -76,7 +76,7 @@ class _SearchAudit:
         self._later = {predicate.python: predicate for predicate in self._system.later_predicates}
 
     def sample(self, sample: Sample) -> None:
-        """Compare what a sample is about: the steps of some instances of a rule, or one predicate."""
+        """Compare the subject of a sample: some instances of a rule, or one predicate."""
         subject, cells = sample.subjects[0], self._native.layout.unpack(sample.state)
         state = self._system.decode(cells)
         if isinstance(subject, Predicate):

@@ -1,4 +1,4 @@
-"""Compares what the compiled model and the interpreter make of one state."""
+"""Compares the compiled model with the interpreter in one state."""
 
 from __future__ import annotations
 
@@ -17,12 +17,12 @@ _LEAST_SECONDS = 0.004
 _SHARE = 0.01
 
 
-def budget(seconds_so_far: float, least: float = _LEAST_SECONDS) -> Callable[[], bool]:
-    """Tells whether there is time left for random comparisons: some milliseconds, and 1 % of what the engine took.
+def budget(seconds_so_far: float, minimum: float = _LEAST_SECONDS) -> Callable[[], bool]:
+    """Return a test of whether time remains for random comparisons: ``minimum`` plus 1 % of the engine's time.
 
-    It counts processor time, so a busy machine compares no less than an idle one.
+    It measures processor time, so a busy machine compares as much as an idle one.
     """
-    end = time.thread_time() + least + _SHARE * seconds_so_far
+    end = time.thread_time() + minimum + _SHARE * seconds_so_far
     return lambda: time.thread_time() < end
 
 
@@ -56,13 +56,13 @@ class Comparison:
         return list(outcomes.values())
 
     def none_beyond(self, state: State, disabled: Iterable[Step]) -> None:
-        """Confirm that no bound cuts off these steps, in a state that the compiled model has not at the horizon."""
+        """Confirm that no bound cuts off these steps, which the compiled model disables."""
         beyond = next((step for step in disabled if isinstance(self.interpreter.obstacle(state, step), Beyond)), None)
         if beyond is not None:
             raise step_discrepancy(self.system, state, beyond, None, {})
 
     def some_beyond(self, state: State, cells: CellState, steps: Iterable[Step]) -> None:
-        """Confirm that a bound cuts off one of the steps of a state that the compiled model has at the horizon."""
+        """Confirm that a bound cuts off one of these steps, as it does in the compiled model."""
         if not any(isinstance(self.interpreter.obstacle(state, step), Beyond) for step in steps):
             cut_off = next(beyond for beyond in self.system.beyond if evaluate([beyond.condition], cells)[0])
             raise horizon_discrepancy(self.system.model, state, self.system.rules[cut_off.block.rule])
@@ -78,7 +78,7 @@ class Comparison:
             raise predicate_discrepancy(self.system, state, predicate, python, compiled)
 
     def _decoded(self, cells: CellState, state: State, before: CellState) -> State:
-        """The state with these cells. Decoding only the variables that differ from a known state is quicker."""
+        """Decode ``cells``, reusing the values of ``state`` for the variables whose cells are as in ``before``."""
         return tuple(
             value if cells[span] == before[span] else value_type.join(cells[span])
             for value, (value_type, span) in zip(state, self._spans, strict=True)
@@ -86,12 +86,12 @@ class Comparison:
 
 
 def instance_arguments(rule: Rule, step: Step) -> tuple[Argument, ...]:
-    """The arguments of a step without the message, which a compiled instance reads from its link."""
+    """Return the arguments of a step without the message, which a compiled instance reads from its link."""
     has_message = rule.network is not None and not rule.may_never_come
     return (*step.arguments[:2], *step.arguments[3:]) if has_message else step.arguments
 
 
 def value_of(predicate: Predicate, cells: CellState) -> bool | None:
-    """The compiled value of a predicate; None where evaluating it is a model error."""
+    """Return the compiled value of a predicate, or None on a model error."""
     value, is_error = evaluate([predicate.value, predicate.fault], cells)
     return None if is_error else bool(value)

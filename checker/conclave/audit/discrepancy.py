@@ -1,4 +1,4 @@
-"""The error for a difference between the compiled model and Python: the line, and what each side made of it."""
+"""Builds the error for a difference between the compiled model and Python: the line, and each side's result."""
 
 from __future__ import annotations
 
@@ -21,7 +21,6 @@ from conclave.language.steps import Step
 from conclave.runs.interpreter import Interpreter, StepOutcome
 
 _MOST_SHOWN = 600
-"""Maximum number of characters of a state in the message."""
 
 
 class AuditError(ConclaveError):
@@ -44,7 +43,7 @@ def step_discrepancy(
     outcome: StepOutcome | None,
     compiled: Mapping[Step, CellState | None],
 ) -> AuditError:
-    """The error for a step. ``outcome`` is None if Python disables it; ``compiled`` is as for ``Comparison.steps``."""
+    """Return the error for a step. ``outcome`` is None if Python disables it, and ``compiled`` maps steps to cells."""
     model, cells = system.model, system.encode(state)
     interpreter = Interpreter(model, keeps_frames=True)
     obstacle = interpreter.obstacle(state, step)
@@ -56,41 +55,45 @@ def step_discrepancy(
     ]
     reached = [entry for execution in executions for entry in _reached_in(execution.log, cells)]
     after = compiled.get(step)
-    python_says, compiled_says = "the step is enabled", "the step is enabled"
+    python_result, compiled_result = "the step is enabled", "the step is enabled"
     suspects: Sequence[Line | None] = []
     if outcome is None or outcome.fault is not None:
         disabled = "a bound cuts off the step" if isinstance(obstacle, Beyond) else "the step is disabled"
-        python_says = disabled if outcome is None or outcome.fault is None else f"model error: {outcome.fault.problem}"
+        python_result = (
+            disabled if outcome is None or outcome.fault is None else f"model error: {outcome.fault.problem}"
+        )
         suspects = [_line(None if obstacle is None else place_in(obstacle))]
         suspects += [line for line in python_lines if isinstance(obstacle, Beyond) and "within(" in line.text]
     if step not in compiled:
-        compiled_says = "the step is disabled"
+        compiled_result = "the step is disabled"
         suspects = [*suspects, *(_line(entry.node.position) for entry in reached if _is_failed_guard(entry, cells))]
     elif after is None:
-        compiled_says = "model error"
+        compiled_result = "model error"
     elif outcome is not None and outcome.state is not None:
         compiled_state = system.decode(after)
         names = [name for name, a, b in zip(model.variables, outcome.state, compiled_state, strict=True) if a != b]
-        python_says, compiled_says = _shown(model, outcome.state, names), _shown(model, compiled_state, names)
+        python_result, compiled_result = _shown(model, outcome.state, names), _shown(model, compiled_state, names)
         named = re.compile(rf"\.({'|'.join(names)})\b")
         writing = [line for line in python_lines if named.search(line.text)]
         suspects = sorted(writing, key=lambda line: bool(re.match(r"(if|elif|for|while|when)\b", line.text)))[:1]
     rule = next(rule for rule in model.rules if rule.name == step.rule)
     line = next(filter(None, [_parting(python_lines, reached), *suspects, _line(rule.position)]), None)
-    return _error(line, f"the step {step}", _shown(model, state), python_says, compiled_says)
+    return _error(line, f"the step {step}", _shown(model, state), python_result, compiled_result)
 
 
 def predicate_discrepancy(
     system: TransitionSystem, state: State, predicate: Predicate, python: bool | ModelFault, compiled: bool | None
 ) -> AuditError:
-    """The error for a predicate. ``compiled`` is None for a model error."""
+    """Return the error for a predicate. ``compiled`` is None for a model error."""
     assert predicate.python is not None
-    parting = _parting(
+    divergence = _parting(
         _lines_of_predicate(system.model, predicate.python, state),
         list(_reached_in(predicate.log, system.encode(state))),
     )
-    compiled_says = "model error" if compiled is None else str(compiled)
-    return property_discrepancy(system.model, state, predicate.name, predicate.python, python, compiled_says, parting)
+    compiled_result = "model error" if compiled is None else str(compiled)
+    return property_discrepancy(
+        system.model, state, predicate.name, predicate.python, python, compiled_result, divergence
+    )
 
 
 def property_discrepancy(
@@ -99,46 +102,46 @@ def property_discrepancy(
     name: str,
     function: Callable[[Model], Any],
     python: bool | ModelFault,
-    compiled_says: str,
+    compiled_result: str,
     line: Line | None = None,
 ) -> AuditError:
-    """The error for a property whose value in Python is not what an engine has found."""
-    python_says = f"model error: {python.problem}" if isinstance(python, ModelFault) else str(python)
+    """Return the error for a property whose value in Python contradicts an engine's result."""
+    python_result = f"model error: {python.problem}" if isinstance(python, ModelFault) else str(python)
     line = line or next(reversed(_lines_of_predicate(model, function, state)), None)
-    return _error(line, f"the property {name}", _shown(model, state), python_says, compiled_says)
+    return _error(line, f"the property {name}", _shown(model, state), python_result, compiled_result)
 
 
 def error_discrepancy(model: Model, state: State, step: Step, error: ModelFault) -> AuditError:
-    """The error for a step that fails in Python, although an engine has proved that none does."""
-    python_says = f"model error: {error.problem}"
-    return _error(_line(error.position), f"the step {step}", _shown(model, state), python_says, "no model error")
+    """Return the error for a step that fails in Python, although an engine has proved that none does."""
+    python_result = f"model error: {error.problem}"
+    return _error(_line(error.position), f"the step {step}", _shown(model, state), python_result, "no model error")
 
 
 def horizon_discrepancy(model: Model, state: State, rule: Rule) -> AuditError:
-    """The error for a rule of which only the compiled model has a step beyond a bound."""
-    says = "no bound cuts off a step", "a bound cuts off a step"
-    return _error(_line(rule.position), f"the rule {rule.name}", _shown(model, state), *says)
+    """Return the error for a rule that a bound cuts off only in the compiled model."""
+    results = "no bound cuts off a step", "a bound cuts off a step"
+    return _error(_line(rule.position), f"the rule {rule.name}", _shown(model, state), *results)
 
 
 def _lines_of_predicate(model: Model, function: Callable[[Model], Any], state: State) -> list[Line]:
     return _lines_run(lambda: Interpreter(model).evaluate(function, state))
 
 
-def _error(line: Line | None, subject: str, state: str, python_says: str, compiled_says: str) -> AuditError:
+def _error(line: Line | None, subject: str, state: str, python_result: str, compiled_result: str) -> AuditError:
     place = "" if line is None else f"{Position(*line, 1).short_file}:{line.number}: "
     rows = [
         f"{place}the compiled model differs from Python in {subject}, so there is no verdict",
         *([] if line is None else [line.text]),
         f"in the state: {state}",
-        f"Python:       {python_says}",
-        f"compiled:     {compiled_says}",
+        f"Python:       {python_result}",
+        f"compiled:     {compiled_result}",
         "Write this line, or what it computes from, in plainer Python, and please report the difference.",
     ]
     return AuditError("\n    ".join(rows))
 
 
 def _shown(model: Model, state: State, names: Sequence[str] | None = None) -> str:
-    """The values of some variables; by default of all that can have more than one value."""
+    """Format the variables ``names``; by default, all that can have more than one value."""
     variables = zip(model.variables.items(), state, strict=True)
     text = ", ".join(
         f"{name} = {value_type.show(value)}"
@@ -153,7 +156,7 @@ def _line(position: Position | None) -> Line | None:
 
 
 def _lines_run(action: Callable[[], object]) -> list[Line]:
-    """The lines of the model's code that Python runs in ``action``, in order."""
+    """Return the lines of the model's code that ``action`` executes, in order."""
     lines: list[Line] = []
 
     def trace(frame: FrameType, event: str, argument: object) -> Any:
@@ -176,7 +179,7 @@ def _lines_run(action: Callable[[], object]) -> list[Line]:
 
 
 def _reached_in(log: ExecutionLog, cells: CellState) -> Iterator[Reached]:
-    """The entries of a log that the compiled model gets to in a state, in order."""
+    """Yield the entries of a log that the compiled model reaches in a state, in order."""
     values = evaluate([condition for entry in log for condition in (entry.path, entry.enabled)], cells)
     for entry, is_on_path, is_enabled in zip(log, values[::2], values[1::2], strict=True):
         if is_on_path and is_enabled:
@@ -192,7 +195,7 @@ def _is_failed_guard(entry: Reached, cells: CellState) -> bool:
 
 
 def _parting(python_lines: Sequence[Line], reached: Sequence[Reached]) -> Line | None:
-    """The line of the first ``if`` at which the compiled model takes another side than Python."""
+    """Return the line of the first ``if`` at which the compiled model and Python take different branches."""
     ran, compiled = set(python_lines), {entry.node for entry in reached}
     for entry in reached:
         statement, line = entry.node, Line(entry.node.at.file, entry.node.position.line)

@@ -25,16 +25,15 @@ from conclave.runs.random_states import random_initial_state
 
 _LEAST_SECONDS = 0.025
 _MOST_STEPS = 200
-"""Maximum length of a run."""
 _PREDICATES_EVERY = 8
-"""Steps between two comparisons of the predicates that are no properties of states, such as atoms of formulas."""
+"""Steps between two comparisons of the predicates that are not state properties, such as atoms of formulas."""
 
 
 class RandomRunAudit:
-    """Makes the runs once, when the first proof is to be confirmed.
+    """Simulates the runs once, when the first proof is to be confirmed.
 
-    subject: the compiled model, with which every step that is tried is compared; or the model, if the engine has none.
-    properties: the properties of states that the engine may come to prove.
+    subject: the compiled model, against which every attempted step is compared; or the model, if the engine has none.
+    properties: the state properties that the engine may prove.
     """
 
     def __init__(self, subject: TransitionSystem | Model, properties: Sequence[Property]) -> None:
@@ -62,7 +61,7 @@ class RandomRunAudit:
 
 
 class _RandomRuns:
-    """Random runs of a model. For each property that one violates, ``contradictions`` gets a maker of the error."""
+    """Random runs of a model. ``contradictions`` receives an error factory for each violated property."""
 
     def __init__(
         self,
@@ -82,7 +81,7 @@ class _RandomRuns:
                 self._instances[system.rules[instance.rule].name, instance.arguments].append(instance)
 
     def run(self, has_time: Callable[[], bool]) -> bool:
-        """Make one run, and tell whether it ends because an open size is too small."""
+        """Simulate one run, and return whether it ends because an open size is too small."""
         random, state = self._random, random_initial_state(self.model, self._random)
         weights = {rule.name: 10 ** random.uniform(-1.5, 1.5) for rule in self.model.rules}
         for length in range(_MOST_STEPS):
@@ -106,7 +105,7 @@ class _RandomRuns:
         return False
 
     def _enabled_step(self, state: State, rules: Sequence[Rule]) -> tuple[Rule | None, StepOutcome | None]:
-        """A random enabled step of the first rule that has one. Each step that is tried is compared."""
+        """Take a random enabled step of the first rule that has one, comparing every attempted step."""
         cells = () if self._comparison is None else self._comparison.system.encode(state)
         for rule in rules:
             steps = list(self._interpreter.steps(state, [rule]))
@@ -123,7 +122,7 @@ class _RandomRuns:
     def _compiled(
         self, system: TransitionSystem, rule: Rule, step: Step, cells: CellState
     ) -> dict[Step, CellState | None]:
-        """What the compiled model makes of a step, in the form that ``Comparison.steps`` takes."""
+        """Evaluate a step in the compiled model, in the form that ``StateComparison.check_steps`` takes."""
         for instance in self._instances.get((rule.name, instance_arguments(rule, step)), ()):
             code = [] if instance.message_code is None else [instance.message_code]
             is_enabled, is_error, *message = evaluate([instance.guard, instance.fault, *code], cells)
@@ -150,6 +149,6 @@ class _RandomRuns:
                 )
 
     def _is_asked(self, prop: Property, state: State) -> bool:
-        """Whether a state is in the scope of a property, such as the quiescent states."""
+        """Return whether a state is in the scope of a property, such as the quiescent states."""
         rules = {rule.name: rule for rule in self.model.rules}
         return all(is_asked_beside(rules[step.rule], prop.scope) for step in self._interpreter.possible(state))

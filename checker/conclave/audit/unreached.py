@@ -1,8 +1,8 @@
-"""Finds the lines of the author's own rules that no reachable step ran.
+"""Finds the lines of the author's own rules that no reachable step executed.
 
-Code that the parameters switch off is left out, and so is code that only waits for such code: the handler of a message
-that only switched-off code sends. That is judged by the names in conditions, so it is a heuristic. It decides what a
-note says, never a verdict.
+Code that the parameters switch off is omitted, and so is code that depends on it, such as the handler of a message that
+only switched-off code sends. This is a heuristic based on the names in conditions. It affects only a note, never a
+verdict.
 """
 
 from __future__ import annotations
@@ -23,7 +23,7 @@ from conclave.runs.coverage import UnreachedLines
 
 
 class _DeadBlock(NamedTuple):
-    """Statements that no step ran, and the expressions that decide whether a step gets to them."""
+    """Statements that no step executed, and the conditions that guard them."""
 
     function: core.Function
     statements: core.Block
@@ -31,9 +31,13 @@ class _DeadBlock(NamedTuple):
 
 
 def unreached_lines(system: TransitionSystem, reached: Collection[core.Node | None]) -> tuple[UnreachedLines, ...]:
-    """The lines to name in the note; ``reached`` holds the nodes that some transition or predicate got to."""
-    own = _lowered([type(system.model)])
-    if all(not block.conditions for function in own for block in _dead_blocks(function, function.body, (), reached)):
+    """Return the lines for the note. ``reached`` holds the syntax nodes that some transition or predicate reached."""
+    own_functions = _lowered([type(system.model)])
+    if all(
+        not block.conditions
+        for function in own_functions
+        for block in _dead_blocks(function, function.body, (), reached)
+    ):
         return ()
     reached_lines = {(node.at.file, node.position.line) for node in reached if isinstance(node, core.Statement)}
     ranges = set()
@@ -43,14 +47,14 @@ def unreached_lines(system: TransitionSystem, reached: Collection[core.Node | No
             for statement in core.walk(*block.statements)
             if _is_worth_naming(statement) and (statement.at.file, statement.position.line) not in reached_lines
         ]
-        if block.function in own and statements:
+        if block.function in own_functions and statements:
             last = max(getattr(statement.at.syntax, "end_lineno", 0) for statement in statements)
             ranges.add(UnreachedLines(statements[0].at.file, statements[0].position.line, last))
     return tuple(sorted(ranges))
 
 
 class _Coverage:
-    """Tells the blocks that the parameters switch off from those that are dead for other reasons."""
+    """Separates the blocks that the parameters switch off from those that are dead for other reasons."""
 
     def __init__(self, system: TransitionSystem, reached: Collection[core.Node | None]) -> None:
         self._system, self._model, self._reached = system, system.model, reached
@@ -61,7 +65,7 @@ class _Coverage:
         self._variables = self._model.variables.keys() - self._environment
 
     def unexplained(self) -> list[_DeadBlock]:
-        """The dead blocks that the parameters do not explain. A rule that is never enabled has a note of its own."""
+        """Return the dead blocks that no parameter explains. Rules that are never enabled have a separate note."""
         dead = [
             block for function in self._functions for block in _dead_blocks(function, function.body, (), self._reached)
         ]
@@ -76,13 +80,13 @@ class _Coverage:
 
     @cached_property
     def _compiled(self) -> set[core.Node | None]:
-        """The nodes that the compiler got to; constant conditions hide the others from it."""
+        """The syntax nodes that the compiler visited. Constant conditions hide the others from it."""
         branches = Branches()
         logs = [*(execution.log for execution in self._system.executions), *(p.log for p in self._system.predicates)]
         return {node for log in logs for on_path in branches.paths_in(log).values() for node, _ in on_path}
 
     def _is_switched_off(self, block: _DeadBlock) -> bool:
-        """Whether a block is behind a constant condition that asks for a parameter or a fault."""
+        """Return whether a block is guarded by a constant condition on a parameter or a fault."""
         if block.statements[0] in self._compiled:
             return False
         parameters = self._model.parameters.keys()
@@ -95,13 +99,15 @@ class _Coverage:
         return self._names(block, block.conditions) <= {"n", "Node"}  # such as: if i > 2
 
     def _names(self, block: _DeadBlock, expressions: Iterable[core.Node]) -> set[str]:
-        """The attributes that expressions depend on, also through local variables and through methods."""
+        """Return the attributes that expressions depend on, directly or through locals and methods."""
         nodes, followed = list(core.walk(*expressions)), set[str]()
-        for node in nodes:  # which grows meanwhile
+        for node in nodes:  # a worklist, which grows during the loop
             if isinstance(node, core.Local) and node.name not in followed:
                 followed.add(node.name)
-                assignments = (other for other in block.function.nodes if isinstance(other, core.Assign))
-                nodes += core.walk(*(other.value for other in assignments if node.name in core.assigned(other)))
+                assignments = (assignment for assignment in block.function.nodes if isinstance(assignment, core.Assign))
+                nodes += core.walk(
+                    *(assignment.value for assignment in assignments if node.name in core.assigned(assignment))
+                )
         return names_reached(type(self._model), [node.name for node in nodes if isinstance(node, core.Attribute)])
 
 
@@ -116,7 +122,7 @@ def _lowered(classes: Iterable[type]) -> list[core.Function]:
 def _dead_blocks(
     function: core.Function, block: core.Block, conditions: Sequence[core.Node], reached: Collection[core.Node | None]
 ) -> Iterator[_DeadBlock]:
-    """The largest dead parts of a block that runs under ``conditions``."""
+    """Yield the maximal dead parts of a block that is guarded by ``conditions``."""
     earlier: list[core.Node] = []
     for index, statement in enumerate(block):
         if statement not in reached:
@@ -132,7 +138,7 @@ def _dead_blocks(
 
 
 def _operands(conditions: Iterable[core.Node]) -> Iterator[core.Node]:
-    """The parts of conditions that ``and``, ``or`` and ``not`` combine."""
+    """Yield the atoms that ``and``, ``or`` and ``not`` combine."""
     for condition in conditions:
         if isinstance(condition, core.Junction | core.Not):
             yield from _operands(condition.operands if isinstance(condition, core.Junction) else [condition.condition])
@@ -141,7 +147,7 @@ def _operands(conditions: Iterable[core.Node]) -> Iterator[core.Node]:
 
 
 def _produced(statements: Iterable[core.Node]) -> set[str]:
-    """The attributes that statements write or send, such as variables and members of enums."""
+    """Return the attributes that statements write or send, such as variables and enum members."""
     effects = (node for node in statements if isinstance(node, core.Assign | core.Update | core.Evaluate))
     nodes = core.walk(*(effect for effect in effects if not _is_guard(effect)))
     return {node.name for node in nodes if isinstance(node, core.Attribute)}
@@ -153,6 +159,6 @@ def _is_guard(statement: core.Node) -> bool:
 
 
 def _is_worth_naming(node: core.Node) -> bool:
-    """False for what is meant never to be on a transition, such as ``assert False``, and for compound statements."""
+    """Exclude compound statements and those that are meant to be unreachable, such as ``assert False``."""
     is_simple = isinstance(node, core.Statement) and not isinstance(node, core.If | core.For | core.While | core.Fail)
     return is_simple and not _is_guard(node)

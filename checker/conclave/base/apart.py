@@ -1,4 +1,4 @@
-"""Work in a process of its own, for native code that only a kill can stop."""
+"""Runs work in a subprocess, for native code that can only be stopped by killing it."""
 
 from __future__ import annotations
 
@@ -17,16 +17,15 @@ from conclave.base.deadline import GaveUp, keep_going
 from conclave.base.parent import end_with_parent
 
 _LOOK = 0.05
-"""Seconds between two looks at the deadlines."""
 
 
 def command_for(function: Callable[[], None], memory: int | None = None, may_outlive: bool = False) -> list[str]:
-    """The command of a process that calls a function of Conclave, and ends with this one or beyond ``memory`` bytes.
+    """Return a command that calls ``function`` and exits when this process does, or beyond ``memory`` bytes.
 
-    It imports nothing from the working directory, where a user's ``random.py`` may lie.
+    It imports nothing from the working directory, which may contain a user's ``random.py``.
     """
-    here = os.path.realpath(os.curdir) if os.path.exists(os.curdir) else ""
-    path = [one for one in sys.path if one and os.path.realpath(one) != here]
+    cwd = os.path.realpath(os.curdir) if os.path.exists(os.curdir) else ""
+    path = [entry for entry in sys.path if entry and os.path.realpath(entry) != cwd]
     path.append(str(Path(__file__).parents[2]))
     watch = f"from {end_with_parent.__module__} import end_with_parent; end_with_parent({os.getpid()}, {memory})"
     lines = (
@@ -38,25 +37,25 @@ def command_for(function: Callable[[], None], memory: int | None = None, may_out
 
 
 class Apart:
-    """An object that ``make`` makes in a new process, which may take so many bytes of ``memory``.
+    """A proxy for an object that ``factory`` creates in a new process, limited to ``memory`` bytes.
 
-    shares_session: the process gets the terminal's signals, and the scheduler ranks its priority against ours.
+    shares_session: the process receives the terminal's signals, and its priority is ranked against this process.
     """
 
-    def __init__(self, make: Callable[[], object], memory: int | None = None, shares_session: bool = False) -> None:
+    def __init__(self, factory: Callable[[], object], memory: int | None = None, shares_session: bool = False) -> None:
         self._process = subprocess.Popen(
             command_for(serve, memory),
             stdin=subprocess.PIPE,
             stdout=subprocess.PIPE,
             stderr=subprocess.DEVNULL,
-            start_new_session=not shares_session,  # Ctrl-C is for this process
+            start_new_session=not shares_session,  # only this process handles Ctrl-C
         )
         self._memory = memory
         self.close = weakref.finalize(self, _end, self._process, os.getpid())
-        self._send(make)
+        self._send(factory)
 
     def call(self, method: str, *arguments: object) -> Any:
-        """What a method of the object returns. Raises as ``keep_going`` does; the process is then closed."""
+        """Call a method of the object. Raises like ``check_deadlines``, and then closes the process."""
         assert self._process.stdout is not None
         try:
             self._send((method, arguments, False))
@@ -75,9 +74,9 @@ class Apart:
             raise
 
     def stream(self, method: str, *arguments: object) -> Iterator[Any]:
-        """The messages that a method sends until it returns None or the process ends, which is then closed.
+        """Yield the messages that a method sends until it returns None or the process ends, then close the process.
 
-        The method gets the function that sends a message as its first argument.
+        The method receives the function that sends a message as its first argument.
         """
         assert self._process.stdout is not None
         try:
@@ -89,7 +88,7 @@ class Apart:
             self.close()
 
     def kill(self) -> None:
-        """End the process, and with it a stream that another thread reads."""
+        """Kill the process, which also ends a stream that another thread is reading."""
         self._process.kill()
 
     def _send(self, message: object) -> None:
@@ -106,18 +105,18 @@ def _end(process: subprocess.Popen[bytes], parent: int) -> None:
 
 
 def serve() -> None:
-    """What the process of an ``Apart`` does."""
-    answers = os.fdopen(os.dup(1), "wb")
-    os.dup2(2, 1)  # where what a library prints goes
+    """Main loop of the subprocess."""
+    replies = os.fdopen(os.dup(1), "wb")
+    os.dup2(2, 1)  # keep the output of libraries out of the pipe
 
     def send(message: object) -> None:
-        answers.write(pickle.dumps(message))
-        answers.flush()
+        replies.write(pickle.dumps(message))
+        replies.flush()
 
     try:
-        served = pickle.load(sys.stdin.buffer)()
+        target = pickle.load(sys.stdin.buffer)()
         while True:
             method, arguments, is_streamed = pickle.load(sys.stdin.buffer)
-            send(getattr(served, method)(*((send, *arguments) if is_streamed else arguments)))
+            send(getattr(target, method)(*((send, *arguments) if is_streamed else arguments)))
     finally:
-        os._exit(2)  # status 1 says that memory ran out
+        os._exit(2)  # status 1 means out of memory

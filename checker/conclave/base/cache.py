@@ -1,4 +1,4 @@
-"""Files that Conclave keeps for itself between its runs: read whole and undamaged, or not at all."""
+"""Conclave's cache directory. Entries are written atomically and verified by a checksum."""
 
 from __future__ import annotations
 
@@ -14,10 +14,10 @@ _DIGEST = hashlib.sha256().digest_size
 
 
 def cache_directory() -> Path:
-    """Where they are: ``CONCLAVE_CACHE_DIR``, or a directory of the user's cache."""
-    given = os.environ.get("CONCLAVE_CACHE_DIR")
-    if given:
-        return Path(given)
+    """Return ``CONCLAVE_CACHE_DIR``, or else a directory in the user's cache."""
+    configured = os.environ.get("CONCLAVE_CACHE_DIR")
+    if configured:
+        return Path(configured)
     base = os.environ.get("XDG_CACHE_HOME")
     with contextlib.suppress(RuntimeError):  # a user without a home
         return (Path(base) if base else Path.home() / ".cache") / "conclave"
@@ -29,7 +29,7 @@ def _temporary() -> Path:
 
 
 def cache_places(path: Path) -> list[Path]:
-    """Where something may be that belongs at a path of the cache: there, or where that cannot be written."""
+    """Return a path in the cache, followed by its fallback for when the cache is not writable."""
     try:
         return list(dict.fromkeys([path, _temporary() / path.relative_to(cache_directory())]))
     except OSError:  # there is no directory for temporary files
@@ -37,13 +37,13 @@ def cache_places(path: Path) -> list[Path]:
 
 
 def read_kept(path: Path) -> bytes | None:
-    """What is kept for a path, or None if there is nothing that is whole and of this user."""
-    return next((kept for kept in map(_read, cache_places(path)) if kept is not None), None)
+    """Return the cached content, or None unless it is intact and owned by this user."""
+    return next((content for content in map(_read, cache_places(path)) if content is not None), None)
 
 
 def keep(path: Path, content: bytes) -> bool:
-    """Keep something for a path, and say whether that was possible; other processes see all of it or nothing."""
-    return any(_write(place, content) for place in cache_places(path))
+    """Cache ``content`` atomically, and return whether that succeeded."""
+    return any(_write(location, content) for location in cache_places(path))
 
 
 def _read(path: Path) -> bytes | None:
@@ -54,8 +54,8 @@ def _read(path: Path) -> bytes | None:
             content = file.read()
     except OSError:
         return None
-    digest, kept = content[:_DIGEST], content[_DIGEST:]
-    return kept if kept and hashlib.sha256(kept).digest() == digest else None
+    digest, payload = content[:_DIGEST], content[_DIGEST:]
+    return payload if payload and hashlib.sha256(payload).digest() == digest else None
 
 
 def _write(path: Path, content: bytes) -> bool:

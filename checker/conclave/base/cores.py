@@ -1,4 +1,4 @@
-"""How many cores this process may use, and the control groups that limit it."""
+"""Counts the cores that this process may use, taking cgroup quotas into account."""
 
 from __future__ import annotations
 
@@ -10,13 +10,13 @@ from pathlib import Path, PurePosixPath
 
 
 def usable_cores(root: Path = Path("/")) -> int:
-    """Those that it may run on, within the quotas of its container. root: where ``proc`` and ``sys`` are."""
+    """Return the number of cores in the affinity mask, capped by quotas. ``root`` contains ``proc`` and ``sys``."""
     allowed = len(os.sched_getaffinity(0)) if hasattr(os, "sched_getaffinity") else os.cpu_count() or 1
     return max(1, min([allowed, *map(math.ceil, _quotas(root))]))
 
 
 def _quotas(root: Path) -> Iterator[float]:
-    """Processor time per period. No quota is ``max`` in version 2 of control groups, and -1 in version 1."""
+    """Yield the CPU quotas in cores. "No quota" is ``max`` in cgroup v2 and -1 in v1."""
     for group in control_groups("cpu", root):
         for files in (("cpu.max",), ("cpu.cfs_quota_us", "cpu.cfs_period_us")):
             with suppress(OSError, ValueError):
@@ -26,14 +26,14 @@ def _quotas(root: Path) -> Iterator[float]:
 
 
 def control_groups(controller: str, root: Path) -> Iterator[Path]:
-    """The folders of the groups that this process is in, and of those around them.
+    """Yield the directories of this process's cgroups and their ancestors.
 
-    In a container, the outermost one may stand for that of the process.
+    In a container, the outermost directory may represent the process's own group.
     """
     with suppress(OSError, ValueError):
         for line in (root / "proc/self/cgroup").read_text().splitlines():
-            _, kinds, own = line.split(":", 2)
-            if not kinds or controller in kinds.split(","):
-                path = PurePosixPath(own.lstrip("/"))
-                for name in dict.fromkeys((kinds, kinds and controller)):
+            _, controllers, group_path = line.split(":", 2)
+            if not controllers or controller in controllers.split(","):
+                path = PurePosixPath(group_path.lstrip("/"))
+                for name in dict.fromkeys((controllers, controllers and controller)):
                     yield from (root / "sys/fs/cgroup" / name / part for part in (path, *path.parents))

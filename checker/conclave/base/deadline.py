@@ -1,7 +1,7 @@
-"""Until when work may go on: whoever starts it says so, and long loops ask, wherever they are.
+"""Deadlines and cooperative cancellation. Callers set deadlines, which nest, and long loops poll them.
 
-Ctrl-C is noted, and raised by the next who asks rather than where it happens to strike: raised while an object is being
-freed, it would be lost. The second time it strikes at once. Work within other work has both deadlines.
+The first Ctrl-C is only recorded and raised at the next poll, because an exception raised in a finalizer would be lost.
+A second Ctrl-C raises at once.
 """
 
 from __future__ import annotations
@@ -19,33 +19,32 @@ from conclave.base.errors import UsageError
 
 
 class GaveUp(Exception):
-    """Work has ended without an answer; the message says why."""
+    """The work ended without a result. The message gives the reason."""
 
 
 class Interrupted(GaveUp):
-    """Somebody has stopped it."""
+    """The work was interrupted."""
 
 
 class NoProcessor(GaveUp):
-    """The time was up before a cluster had a processor free."""
+    """The deadline passed before a cluster had a free processor."""
 
 
 _EVER = 1e9
-"""Seconds that nobody waits."""
+"""Longer limits count as no limit, since timers cannot represent them."""
 
 
 @dataclass
 class Deadline:
-    """``seconds`` from now on (None: any time), or until somebody interrupts it."""
+    """A time limit of ``seconds`` from its creation, or None for no limit. It can also be interrupted."""
 
     seconds: float | None = None
     started: float = field(default_factory=time.perf_counter)
     is_interrupted: bool = False
     is_told: bool = False
-    """Whether somebody has heard of the interrupt."""
+    """Whether the interrupt has been raised."""
 
     def __post_init__(self) -> None:
-        """Raises ``UsageError`` for what is no time; more than clocks can count is any time."""
         if self.seconds is None:
             return
         if not isinstance(self.seconds, int | float) or not self.seconds >= 0:
@@ -55,23 +54,22 @@ class Deadline:
 
     @property
     def elapsed(self) -> float:
-        """Seconds since the work began."""
         return time.perf_counter() - self.started
 
     @property
     def left(self) -> float | None:
-        """Seconds that are left, 0 at least; None for any time."""
+        """Seconds until the deadline, at least 0; None without a limit."""
         return None if self.seconds is None else max(0.0, self.seconds - self.elapsed)
 
     @contextmanager
     def paused(self) -> Iterator[None]:
-        """The time that the block takes does not count; no ``time_limit`` may be in force."""
-        begun = time.perf_counter()
+        """Exclude the duration of the block from the elapsed time. No ``time_limit`` may be active."""
+        paused_at = time.perf_counter()
         yield
-        self.started += time.perf_counter() - begun
+        self.started += time.perf_counter() - paused_at
 
     def check_time(self) -> None:
-        """Raises ``GaveUp`` when the time is up, ``Interrupted`` when somebody has interrupted the work."""
+        """Raise ``Interrupted`` after an interrupt, or ``GaveUp`` if the time is up."""
         if self.is_interrupted:
             self.is_told = True
             raise Interrupted(f"interrupted after {self.elapsed:.0f} s")
@@ -80,35 +78,35 @@ class Deadline:
 
 
 _deadlines: ContextVar[tuple[Deadline, ...]] = ContextVar("deadlines", default=())
-"""Those in force, the outermost first."""
+"""The active deadlines, outermost first."""
 
 
 def keep_going() -> None:
-    """To be called in every loop that may take long; raises as ``Deadline.check_time`` for each deadline in force."""
+    """Call ``check_time`` on every active deadline. Every loop that may take long must call this."""
     for deadline in _deadlines.get():
         deadline.check_time()
 
 
 @contextmanager
 def within(deadline: Deadline) -> Iterator[None]:
-    """As long as this lasts, ``keep_going`` asks this deadline, too; Ctrl-C does what it did."""
+    """Activate ``deadline`` for the block, without changing how Ctrl-C is handled."""
     outer = _deadlines.get()
     try:
         _deadlines.set((*outer, deadline))
         yield
     finally:
-        # After an interrupt, the garbage collector may come here much later: that must bring back no deadline.
-        if any(one is deadline for one in _deadlines.get()[len(outer) :]):
+        # After an interrupt, the garbage collector may run this much later. It must not restore old deadlines.
+        if any(active is deadline for active in _deadlines.get()[len(outer) :]):
             _deadlines.set(_deadlines.get()[: len(outer)])
 
 
 @contextmanager
 def until(deadline: Deadline) -> Iterator[None]:
-    """As long as this lasts, ``keep_going`` asks this deadline, too, and Ctrl-C interrupts it.
+    """Activate ``deadline`` for the block, and let Ctrl-C interrupt it.
 
-    Raises ``Interrupted`` at the end if an interrupt was noted that nobody has asked about.
+    Raises ``Interrupted`` on exit if an interrupt was recorded but never polled.
     """
-    deadline.is_interrupted |= any(one.is_interrupted for one in _deadlines.get())
+    deadline.is_interrupted |= any(active.is_interrupted for active in _deadlines.get())
     with within(deadline), _noting_interrupts():
         yield
     if deadline.is_interrupted and not deadline.is_told:
@@ -117,11 +115,11 @@ def until(deadline: Deadline) -> Iterator[None]:
 
 @contextmanager
 def _noting_interrupts() -> Iterator[None]:
-    is_ours = (
+    can_install = (
         threading.current_thread() is threading.main_thread()
         and signal.getsignal(signal.SIGINT) is signal.default_int_handler
     )
-    if not is_ours:  # who has a handler of their own means it, and an outer deadline has set this one
+    if not can_install:  # respect a custom handler, or the one of an outer deadline
         yield
         return
     signal.signal(signal.SIGINT, _note)
@@ -131,34 +129,34 @@ def _noting_interrupts() -> Iterator[None]:
         signal.signal(signal.SIGINT, signal.default_int_handler)
 
 
-def _note(number: int, frame: FrameType | None) -> None:
+def _note(signum: int, frame: FrameType | None) -> None:
     deadlines = _deadlines.get()
-    if all(one.is_interrupted for one in deadlines):
+    if all(active.is_interrupted for active in deadlines):
         raise KeyboardInterrupt
-    for one in deadlines:
-        one.is_interrupted = True
+    for active in deadlines:
+        active.is_interrupted = True
 
 
 @contextmanager
 def uninterrupted() -> Iterator[None]:
-    """While the block runs, which must be short, Ctrl-C waits; in processes that begin there, for ever."""
+    """Defer Ctrl-C during a short block. Processes started in it keep the signal blocked forever."""
     if threading.current_thread() is not threading.main_thread() or not hasattr(signal, "pthread_sigmask"):
         yield
         return
-    before = signal.pthread_sigmask(signal.SIG_BLOCK, {signal.SIGINT})
+    old_mask = signal.pthread_sigmask(signal.SIG_BLOCK, {signal.SIGINT})
     try:
         yield
     finally:
-        signal.pthread_sigmask(signal.SIG_SETMASK, before)
+        signal.pthread_sigmask(signal.SIG_SETMASK, old_mask)
 
 
 GRACE = 0.3
-"""Seconds after a deadline in which work may end by itself."""
+"""Time after a deadline in which work may still stop by itself."""
 
 
 @dataclass
 class _Alarm(Deadline):
-    """What SIGALRM is to the main thread, for the others: there it strikes only in ``keep_going``."""
+    """Emulates SIGALRM outside the main thread, where it can only fire in ``check_deadlines``."""
 
     def check_time(self) -> None:
         if self.left == 0:
@@ -168,10 +166,7 @@ class _Alarm(Deadline):
 
 @contextmanager
 def time_limit(deadline: Deadline) -> Iterator[None]:
-    """Work that goes on when the time is up is interrupted as by Ctrl-C; ``GaveUp`` if it does not answer that itself.
-
-    Limits may be nested.
-    """
+    """Interrupt the block like Ctrl-C when the time is up, and raise ``GaveUp`` unless it handles that. Limits nest."""
     outer, is_main = _deadlines.get(), threading.current_thread() is threading.main_thread()
     try:
         if deadline.left is None:
@@ -184,50 +179,50 @@ def time_limit(deadline: Deadline) -> Iterator[None]:
             raise
         raise GaveUp(f"out of time after {deadline.elapsed:.0f} s") from None
     finally:
-        _deadlines.set(_deadlines.get()[: len(outer)])  # an interrupt may have kept the work from removing its own
+        _deadlines.set(_deadlines.get()[: len(outer)])  # an interrupt may have skipped the block's own cleanup
 
 
 @contextmanager
 def _signalled(seconds: float) -> Iterator[None]:
     started = time.perf_counter()
-    before = signal.signal(signal.SIGALRM, _time_is_up)
-    outer, again = signal.setitimer(signal.ITIMER_REAL, seconds, GRACE)
+    old_handler = signal.signal(signal.SIGALRM, _time_is_up)
+    outer_delay, outer_interval = signal.setitimer(signal.ITIMER_REAL, seconds, GRACE)
     try:
         yield
     finally:
-        left = max(outer - (time.perf_counter() - started), 1e-3) if outer else 0.0
-        signal.setitimer(signal.ITIMER_REAL, left, again)
-        signal.signal(signal.SIGALRM, before)
+        remaining = max(outer_delay - (time.perf_counter() - started), 1e-3) if outer_delay else 0.0
+        signal.setitimer(signal.ITIMER_REAL, remaining, outer_interval)
+        signal.signal(signal.SIGALRM, old_handler)
 
 
 _BORDERS = {type(within(Deadline())).__enter__.__code__, type(within(Deadline())).__exit__.__code__}
 
 
-def _time_is_up(number: int, frame: FrameType | None) -> None:
-    """Interrupt the work, but not where that does harm.
+def _time_is_up(signum: int, frame: FrameType | None) -> None:
+    """Interrupt the work, unless that is unsafe at this point.
 
-    While an object is deleted, Python would drop the exception and print it. While a context is entered or left, what
-    it holds would stay held.
+    In a finalizer, Python would print and drop the exception. While a context manager is entered or exited, its
+    resources would leak.
     """
-    inside = frame
-    while inside is not None:
-        code = inside.f_code
+    caller = frame
+    while caller is not None:
+        code = caller.f_code
         if code.co_name == "__del__" or code in _BORDERS:
-            return  # the alarm comes again
-        inside = inside.f_back
-    _as_interrupt(number, frame)
+            return  # the alarm repeats
+        caller = caller.f_back
+    _as_interrupt(signum, frame)
 
 
 def end_alarm() -> None:
-    """The time limit in force interrupts nothing more: what is left to be done is short."""
+    """Cancel the innermost time limit, so that a short remainder of the work can finish."""
     if threading.current_thread() is threading.main_thread():
         signal.setitimer(signal.ITIMER_REAL, 0)
-    for alarm in [one for one in _deadlines.get() if isinstance(one, _Alarm)][-1:]:
+    for alarm in [active for active in _deadlines.get() if isinstance(active, _Alarm)][-1:]:
         alarm.seconds = None
 
 
-def _as_interrupt(number: int, frame: FrameType | None) -> None:
-    """What Ctrl-C does now, also where the shell has had it ignored."""
+def _as_interrupt(signum: int, frame: FrameType | None) -> None:
+    """Act like Ctrl-C, even if the shell has set SIGINT to be ignored."""
     handler = signal.getsignal(signal.SIGINT)
     if callable(handler):
         handler(signal.SIGINT, frame)
@@ -236,5 +231,5 @@ def _as_interrupt(number: int, frame: FrameType | None) -> None:
 
 
 def heed_termination() -> None:
-    """SIGTERM is answered as Ctrl-C is: what is known is told."""
+    """Treat SIGTERM like Ctrl-C, so that partial results are reported."""
     signal.signal(signal.SIGTERM, _as_interrupt)

@@ -1,4 +1,4 @@
-"""The three kinds of trouble: a finding in a model, a mistake in its source, a mistake of use."""
+"""The exceptions for model errors, invalid models and usage errors."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ from pathlib import Path
 
 @dataclass(frozen=True)
 class Position:
-    """A place in the author's source: file, line and column (both counted from 1)."""
+    """A location in the user's source. Lines and columns start at 1."""
 
     file: str
     line: int
@@ -19,7 +19,7 @@ class Position:
 
     @property
     def short_file(self) -> str:
-        """The file relative to the working directory where that is shorter."""
+        """The path relative to the working directory, if the file is below it."""
         try:
             return str(Path(self.file).resolve().relative_to(Path.cwd()))
         except (ValueError, OSError):
@@ -27,21 +27,22 @@ class Position:
 
 
 class ConclaveError(Exception):
-    """Base of every error whose message is meant for the user."""
+    """Base class of the errors whose message is meant for the user."""
 
     def _render_traceback_(self) -> list[str]:
-        """What a notebook shows of it: the message, which names the place, without the way through the tool."""
+        """Make IPython show only the message, without Conclave's traceback."""
         return [f"{type(self).__name__}: {self}"]
 
 
 class UsageError(ConclaveError):
-    """The tool was asked for something it cannot do; the message says what to ask instead."""
+    """A request that Conclave cannot fulfill. The message says what to do instead."""
 
 
 class ModelMistake(ConclaveError):
-    """The source of a model cannot be accepted; found when it is loaded.
+    """An invalid model, detected when it is loaded.
 
-    ``problem`` says what is wrong, ``remedy`` what to write in its place.
+    problem: what is wrong.
+    remedy: what to write instead.
     """
 
     def __init__(self, problem: str, remedy: str = "", position: Position | None = None) -> None:
@@ -51,16 +52,16 @@ class ModelMistake(ConclaveError):
         super().__init__(self.text())
 
     def text(self) -> str:
-        """One message: place, problem and remedy."""
+        """Format the position, the problem and the remedy."""
         place = f"{self.position}: " if self.position else ""
         remedy = f"\n    {self.remedy}" if self.remedy else ""
         return f"{place}{self.problem}{remedy}"
 
 
 class ModelFault(ConclaveError):
-    """A step or a property of a model went wrong in some state: a finding, not a crash of the tool.
+    """A model error: a step or property failed in some state. It is a finding, not a crash of Conclave.
 
-    Examples: a value outside its range, a full channel, an index out of bounds.
+    Examples are a value out of range, a full channel and an index out of bounds.
     """
 
     def __init__(self, problem: str, position: Position | None = None) -> None:
@@ -69,17 +70,17 @@ class ModelFault(ConclaveError):
         super().__init__(f"{position}: {problem}" if position else problem)
 
     def at(self, position: Position | None) -> ModelFault:
-        """The same fault at a place."""
+        """Return the same error at ``position``."""
         return ModelFault(self.problem, position)
 
 
 class ConclaveWarning(UserWarning):
-    """The category of Python warnings about a model whose verdicts may not mean what its author thinks."""
+    """Category of the warnings that a model's verdicts may not mean what its author expects."""
 
 
 class Disabled(Exception):
-    """Raised by ``when`` where its condition is false: the step is not possible in this state."""
+    """Raised by ``when`` if its condition is false: the step is not enabled in this state."""
 
 
 class Beyond(Disabled):
-    """Raised by ``within`` where its condition is false: the step leads beyond what the model covers."""
+    """Raised by ``within`` if its condition is false: the step would exceed a bound of the model."""

@@ -1,7 +1,4 @@
-"""The machines of a Ray cluster: they do what processes of this machine do otherwise.
-
-Ray is imported here alone, and only by those who ask for a cluster.
-"""
+"""Runs work on the machines of a Ray cluster. Ray is imported only when a cluster is requested."""
 
 from __future__ import annotations
 
@@ -29,17 +26,16 @@ from conclave.base.errors import UsageError
 from conclave.base.sent_files import PACKAGE, SentFiles
 
 _SHARE = 0.8
-"""The part of a machine's memory that searches take."""
+"""Fraction of a machine's memory that searches may use."""
 _LOOK = 0.25
-"""Seconds between two looks at what is waited for."""
 _SILENCE = 3.0
-"""Seconds of waiting after which the user is told what for."""
+"""After waiting this long, a notice is printed."""
 _STALE = 1.0
-"""Seconds for which Ray may count a processor as taken that has been released."""
+"""How long Ray may still count a released processor as busy."""
 
 
 class Machines:
-    """All machines of a cluster. ray: the module, connected. files: by absolute path, what the work may read."""
+    """A connected cluster. ``files`` maps absolute paths to the contents that tasks may read."""
 
     def __init__(self, ray: Any, files: Mapping[Path, bytes]) -> None:
         self.ray = ray
@@ -50,17 +46,16 @@ class Machines:
 
     @property
     def processors(self) -> int:
-        """How many there are now."""
         return sum(int(node["CPU"]) for node in self._nodes)
 
     @property
     def free(self) -> int:
-        """How many processors no job has taken."""
+        """Number of idle processors."""
         time.sleep(max(0.0, self._released_at + _STALE - time.monotonic()))
         return int(self.ray.available_resources().get("CPU", 0))
 
     def wait_for_processor(self, deadline: Deadline) -> None:
-        """Return once one is free; raises ``NoProcessor``. It is asked for, so that an autoscaler adds a machine."""
+        """Wait for a free processor by requesting one, which triggers autoscaling. Raises ``NoProcessor``."""
         if not self.free:
             actor = self.ray.remote(num_cpus=1)(_Placeholder).remote()
             try:
@@ -68,18 +63,17 @@ class Machines:
             finally:
                 self.release([actor])
 
-    def wait_for_any(self, asked: list[Any], deadline: Deadline) -> None:
-        """Return once one of some actors has answered, and say so if that takes long; raises ``NoProcessor``."""
-        begun, is_told = time.monotonic(), False
-        while not self.ray.wait(asked, num_returns=1, timeout=_LOOK)[0]:
+    def wait_for_any(self, calls: list[Any], deadline: Deadline) -> None:
+        """Wait until one of ``calls`` completes, with a notice if that takes long. Raises ``NoProcessor``."""
+        started, has_notified = time.monotonic(), False
+        while not self.ray.wait(calls, num_returns=1, timeout=_LOOK)[0]:
             if deadline.left == 0:
                 raise NoProcessor(f"out of time after {deadline.elapsed:.0f} s, waiting for {self._awaited}")
-            if not is_told and time.monotonic() - begun > _SILENCE:
+            if not has_notified and time.monotonic() - started > _SILENCE:
                 print(f"conclave: waiting for {self._awaited}; Ctrl-C ends it", file=sys.stderr, flush=True)
-                is_told = True
+                has_notified = True
 
     def release(self, actors: Sequence[Any]) -> None:
-        """End some actors."""
         for actor in actors:
             self.ray.kill(actor)
             self._released_at = time.monotonic()
@@ -90,60 +84,60 @@ class Machines:
             return "a worker on the Ray cluster (no machine has a processor yet)"
         return f"a worker on the Ray cluster ({self.free} of {self.processors} processors are free)"
 
-    def memory(self, of_machine: int | None = None) -> int:
-        """Bytes for each processor, where there are least. of_machine: what may be taken of each, if not most."""
-        shares = [(of_machine or _SHARE * node["memory"]) / node["CPU"] for node in self._nodes]
+    def memory(self, per_machine: int | None = None) -> int:
+        """Return the smallest memory per processor, using ``per_machine`` bytes or else most of each machine."""
+        shares = [(per_machine or _SHARE * node["memory"]) / node["CPU"] for node in self._nodes]
         if not shares:
             raise UsageError("the Ray cluster has lost its last machine with a processor: see ray status")
         return int(min(shares))
 
     @property
     def _nodes(self) -> list[dict[str, float]]:
-        """What each machine has that can work."""
+        """The resources of each live machine that has processors."""
         return [node["Resources"] for node in self.ray.nodes() if node["Alive"] and node["Resources"].get("CPU")]
 
     def submit(self, work: Callable[..., Any], *arguments: Any) -> Future[Any]:
-        """Have a function called somewhere. What is killed there is tried once more, then ``BrokenProcessPool``."""
-        asked = self._call.remote(self._files, pickle.dumps((work, arguments)))
-        self._asked.append(asked)
-        found: Future[Any] = Future()
-        asked.future().add_done_callback(partial(_settle, found))
-        return found
+        """Run ``work`` remotely. A killed task is retried once, and then fails with ``BrokenProcessPool``."""
+        task = self._call.remote(self._files, pickle.dumps((work, arguments)))
+        self._asked.append(task)
+        future: Future[Any] = Future()
+        task.future().add_done_callback(partial(_settle, future))
+        return future
 
     def stop(self) -> None:
-        """End whatever is being done."""
-        for one in self._asked:
-            self.ray.cancel(one, force=True)
+        """Cancel all submitted tasks."""
+        for task in self._asked:
+            self.ray.cancel(task, force=True)
 
 
 class _Placeholder:
-    """An actor that only takes a processor."""
+    """An actor that only occupies a processor."""
 
     def begin(self) -> None:
-        """Answer once it has one."""
+        """Return as soon as the actor is scheduled."""
 
 
 @contextmanager
 def machines(address: str, files: Mapping[Path, bytes], deadline: Deadline | None = None) -> Iterator[Machines]:
-    """The machines of a cluster, as long as the block runs; raises ``UsageError`` where there is none to be had.
+    """Connect to a cluster, or reuse the current connection, and wait for a free processor.
 
-    address: as Ray has them; ``auto`` is the cluster that this machine belongs to, ``local`` a new one on it alone.
-    A connection that there is already is used. Waits for a free processor, and raises ``NoProcessor`` at the deadline.
+    ``address`` is as in Ray: ``auto`` is this machine's cluster, and ``local`` starts a new one here. Raises
+    ``UsageError`` if there is no cluster, and ``NoProcessor`` at the deadline.
     """
     with connected(address) as ray:
-        found = Machines(ray, files)
+        cluster = Machines(ray, files)
         try:
-            found.wait_for_processor(deadline or Deadline())
-            yield found
+            cluster.wait_for_processor(deadline or Deadline())
+            yield cluster
         except BaseException:
-            found.stop()
+            cluster.stop()
             raise
 
 
 @contextmanager
 def connected(address: str) -> Iterator[Any]:
-    """Ray, connected to a cluster."""
-    os.environ.setdefault("RAY_USAGE_STATS_ENABLED", "0")  # nobody is told what is checked
+    """Yield the ``ray`` module, connected to a cluster."""
+    os.environ.setdefault("RAY_USAGE_STATS_ENABLED", "0")  # no telemetry
     try:
         import ray
     except ImportError:
@@ -157,11 +151,11 @@ def connected(address: str) -> Iterator[Any]:
     try:
         _demand_answer(address)
         ray.init(address=address, logging_level=logging.ERROR, log_to_driver=False)
-    except (OSError, RuntimeError, ValueError) as problem:
-        raise UsageError(_no_cluster(address, str(problem))) from None
+    except (OSError, RuntimeError, ValueError) as error:
+        raise UsageError(_no_cluster(address, str(error))) from None
     finally:
         signal.signal(signal.SIGTERM, handler)
-    with suppress(ImportError):  # it tells of lost workers on standard output, where reports go
+    with suppress(ImportError):  # Ray reports lost workers on standard output, which is for results
         setattr(import_module("ray._private.worker"), "print_to_stdstream", lambda *_, **__: None)  # noqa: B010
     try:
         yield ray
@@ -170,7 +164,7 @@ def connected(address: str) -> Iterator[Any]:
 
 
 def _demand_answer(address: str) -> None:
-    """Raise ``OSError`` where nobody listens at an address; Ray would wait for an hour."""
+    """Raise ``OSError`` if nothing listens at ``address``. Ray itself would wait for an hour."""
     host, _, port = address.rpartition("/")[2].rpartition(":")
     if port.isdigit():
         socket.create_connection((host.strip("[]"), int(port)), timeout=5).close()
@@ -193,50 +187,47 @@ def _no_cluster(address: str, problem: str) -> str:
 
 @cache
 def own_digest() -> str:
-    """Tells this Conclave, with the models that it ships, from any other."""
+    """Return a hash of Conclave's source, including the shipped models."""
     digest = hashlib.sha256()
-    for folder in (PACKAGE, PACKAGE / "models", PACKAGE / "specs"):  # which may be links, and ** does not follow these
+    for folder in (PACKAGE, PACKAGE / "models", PACKAGE / "specs"):  # ** does not follow symbolic links
         for path in sorted(folder.glob("**/*.py")):
             digest.update(f"{path.relative_to(PACKAGE)}\n".encode() + path.read_bytes())
     return digest.hexdigest()
 
 
 def demand_same(digest: str) -> None:
-    """Raise ``UsageError`` where another Conclave asks."""
     if digest != own_digest():
         raise UsageError(f"{socket.gethostname()} has another version of Conclave: install the same on all machines")
 
 
 def cannot_work(problem: str) -> str:
-    """What to say of a machine that lacks something."""
     missing = re.findall(r"No module named '([\w.]+)'", problem)
-    why = f"it has no {missing[0]}" if missing else problem
-    return f"a machine of the cluster cannot work for Conclave: {why}; install the same on all machines"
+    reason = f"it has no {missing[0]}" if missing else problem
+    return f"a machine of the cluster cannot work for Conclave: {reason}; install the same on all machines"
 
 
 def _call(files: bytes, task: bytes) -> bytes:
-    """On a machine of the cluster: do it, and say what came of it, or what was raised."""
+    """Run a task on a cluster machine, and return the pickled pair of its result and its exception."""
     digest, sent = pickle.loads(files)
     try:
         demand_same(digest)
         work, arguments = pickle.loads(task)
         with sent.at_hand():
             return pickle.dumps((work(*arguments), None))
-    except Exception as problem:
-        return pickle.dumps((None, problem))
+    except Exception as error:
+        return pickle.dumps((None, error))
 
 
-def _settle(found: Future[Any], asked: Future[bytes]) -> None:
-    """Pass on what came of a task."""
+def _settle(future: Future[Any], task: Future[bytes]) -> None:
     from ray.exceptions import RayError, RayTaskError
 
     try:
-        value, problem = pickle.loads(asked.result())
-    except RayTaskError as failed:  # the task could not even begin
-        value, problem = None, UsageError(cannot_work(str(failed.cause)))
+        value, error = pickle.loads(task.result())
+    except RayTaskError as failed:  # the task could not start
+        value, error = None, UsageError(cannot_work(str(failed.cause)))
     except RayError as killed:
-        value, problem = None, BrokenProcessPool(str(killed))
-    if problem is None:
-        found.set_result(value)
+        value, error = None, BrokenProcessPool(str(killed))
+    if error is None:
+        future.set_result(value)
     else:
-        found.set_exception(problem)
+        future.set_exception(error)

@@ -1,13 +1,13 @@
-"""Numbers in messages."""
+"""Formats numbers for messages."""
 
 from __future__ import annotations
 
 
 def grouped(number: int) -> str:
-    """A number with spaces between its thousands: ``1 204 331``."""
+    """Separate thousands by spaces: ``1 204 331``."""
     return f"{number:,}".replace(",", " ")
 
 
 def plural(number: int, noun: str) -> str:
-    """A number with a regular noun: ``1 step``, ``2 steps``."""
+    """Format a count with a regular noun: ``1 step``, ``2 steps``."""
     return f"{grouped(number)} {noun}{'' if number == 1 else 's'}"

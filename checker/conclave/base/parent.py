@@ -1,4 +1,4 @@
-"""Processes that end with the one that started them, also where that one is killed and cannot end them itself."""
+"""A watchdog that ends a subprocess with its parent, even if the parent is killed."""
 
 from __future__ import annotations
 
@@ -10,11 +10,10 @@ import time
 from pathlib import Path
 
 _PAUSE = 0.5
-"""Seconds between two looks."""
 
 
 def end_with_parent(parent: int, memory: int | None = None) -> None:
-    """End this process soon after its parent has ended, whose number it is, or if it takes more ``memory``."""
+    """Exit soon after the process ``parent`` has ended, or this one has used more than ``memory`` bytes."""
     threading.Thread(target=_watch, args=(parent, memory), daemon=True).start()
 
 
@@ -25,9 +24,9 @@ def _watch(parent: int, memory: int | None) -> None:
 
 
 def _memory_taken() -> int:
-    """The most bytes that this process has had at a time."""
+    """Return the peak resident set size in bytes."""
     status = Path("/proc/self/status")
-    if status.exists():  # on Linux, the system adds what the parent had when it started this process
+    if status.exists():  # on Linux, ru_maxrss includes the parent's memory at the time of the fork
         return next(int(line.split()[1]) << 10 for line in status.open() if line.startswith("VmHWM:"))
-    most = resource.getrusage(resource.RUSAGE_SELF).ru_maxrss
-    return most if sys.platform == "darwin" else most << 10
+    peak = resource.getrusage(resource.RUSAGE_SELF).ru_maxrss
+    return peak if sys.platform == "darwin" else peak << 10

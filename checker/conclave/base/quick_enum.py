@@ -1,4 +1,4 @@
-"""Enumerations for inner loops: Python 3.11 takes four times as long to read a member of an ``Enum``."""
+"""Enumerations for inner loops: in Python 3.11, reading a member of an ``Enum`` is four times slower."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ if TYPE_CHECKING:
 else:
 
     class QuickEnum:
-        """Each name in capitals in the body of a subclass becomes its only instance with that ``value``."""
+        """Each uppercase attribute of a subclass becomes a singleton instance with that ``value``."""
 
         def __init__(self, name, value):
             self.name, self.value = name, value

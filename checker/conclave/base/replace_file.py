@@ -1,4 +1,4 @@
-"""Files are written whole or not at all, whatever happens meanwhile."""
+"""Atomic replacement of files."""
 
 from __future__ import annotations
 
@@ -10,14 +10,14 @@ import tempfile
 from pathlib import Path
 
 _MOST_LINKS = 40
-"""Symbolic links that the system follows in one path."""
+"""The operating system's limit for one path."""
 
 
 def replace_file(path: Path, content: str | bytes) -> None:
-    """Give a file new contents, all or nothing.
+    """Replace the contents of a file atomically.
 
-    What others write to as well is added to, and never replaced: a device, a pipe, a stream of this process such as
-    ``/dev/stdout`` wherever it leads, and the summary of a step on GitHub.
+    Shared outputs are appended to instead: devices, pipes, streams of this process such as ``/dev/stdout`` wherever
+    they lead, and GitHub's step summary.
     """
     data = content.encode() if isinstance(content, str) else content
     descriptor = _stream_of(path)
@@ -30,14 +30,14 @@ def replace_file(path: Path, content: str | bytes) -> None:
     summary = os.environ.get("GITHUB_STEP_SUMMARY")
     if summary and path.resolve() == Path(summary).resolve():
         with path.open("ab") as file:
-            file.write(b"\n\n" + data if file.tell() else data)  # Markdown begins a block after an empty line
+            file.write(b"\n\n" + data if file.tell() else data)  # a Markdown block must follow an empty line
         return
     if path.exists() and not os.access(path, os.W_OK):
         raise PermissionError(errno.EACCES, os.strerror(errno.EACCES), str(path))
     if path.exists() and not path.is_file():
         path.write_bytes(data)
         return
-    path = path.resolve()  # a link stays one
+    path = path.resolve()  # preserve symbolic links
     handle, temporary = tempfile.mkstemp(dir=path.parent, prefix=f".{path.name}.")
     try:
         with os.fdopen(handle, "wb") as new:
@@ -49,16 +49,16 @@ def replace_file(path: Path, content: str | bytes) -> None:
             os.chmod(temporary, 0o644)
         os.replace(temporary, path)
     except BaseException:
-        Path(temporary).unlink(missing_ok=True)  # it may be in its place already
+        Path(temporary).unlink(missing_ok=True)  # it may already have been renamed
         raise
 
 
 def _stream_of(path: Path) -> int | None:
-    """The descriptor of this process that a path names, or of its output if that goes to this file."""
-    own = {Path("/dev/fd").resolve(), Path("/proc/self/fd").resolve()}
+    """Return the file descriptor that ``path`` names, or 1 or 2 if that stream is redirected to it."""
+    fd_directories = {Path("/dev/fd").resolve(), Path("/proc/self/fd").resolve()}
     link = path
     for _ in range(_MOST_LINKS):
-        if link.name.isdecimal() and link.parent.resolve() in own:
+        if link.name.isdecimal() and link.parent.resolve() in fd_directories:
             return int(link.name)
         if not link.is_symlink():
             break
@@ -70,7 +70,7 @@ def _stream_of(path: Path) -> int | None:
     return None
 
 
-def _keep_owner(before: os.stat_result, path: str) -> None:
-    """As far as that is allowed: root may write a file of somebody else, such as one that a container has mounted."""
+def _keep_owner(original: os.stat_result, path: str) -> None:
+    """Preserve the owner if permitted: root may write another user's file, such as one mounted in a container."""
     with contextlib.suppress(OSError):
-        os.chown(path, before.st_uid, before.st_gid)
+        os.chown(path, original.st_uid, original.st_gid)

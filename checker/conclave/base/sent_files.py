@@ -1,4 +1,4 @@
-"""Files of one machine on another: the text of a model travels with the work that needs it."""
+"""Ships files to another machine, so that a task there can read the source of its model."""
 
 from __future__ import annotations
 
@@ -10,12 +10,12 @@ from functools import cache
 from pathlib import Path
 
 PACKAGE = Path(__file__).parent.parent
-"""Where Conclave itself stands, with the models that it ships: every machine has it."""
+"""Conclave's own directory, which every machine has and which is therefore not sent."""
 
 
 @dataclass(frozen=True)
 class SentFiles:
-    """content: by absolute path. folder: from where relative paths count. package: ``PACKAGE`` where they are from."""
+    """File contents by absolute path, with the sender's working directory and ``PACKAGE``."""
 
     content: Mapping[Path, bytes]
     folder: Path
@@ -23,22 +23,22 @@ class SentFiles:
 
     @contextmanager
     def at_hand(self) -> Iterator[None]:
-        """While the block runs, paths mean in this process what they meant where the files are from."""
+        """Make the sender's paths resolve to these files during the block."""
         import shutil
 
         global _sent
-        _sent, before = self, Path.cwd()
+        _sent, old_cwd = self, Path.cwd()
         try:
             if self.content:
                 self._write()
             yield
         finally:
-            os.chdir(before)
+            os.chdir(old_cwd)
             shutil.rmtree(_root(), ignore_errors=True)
             _sent = None
 
     def _write(self) -> None:
-        """Put them where they are to be, and go to the working directory."""
+        """Write the files below ``_root`` and change to the sender's working directory there."""
         _root().mkdir(mode=0o700)
         for path, content in self.content.items():
             here(path).parent.mkdir(parents=True, exist_ok=True)
@@ -52,14 +52,14 @@ _sent: SentFiles | None = None
 
 @cache
 def _root() -> Path:
-    """Where they are put: the same each time, so that models once loaded are known."""
-    import tempfile  # costs each start some milliseconds, and most work is sent by nobody
+    """Return the directory for received files. It is fixed per process, so that loaded models stay cached."""
+    import tempfile  # slow to import, and rarely needed
 
     return Path(tempfile.gettempdir()) / f"conclave-{os.getpid()}-{os.urandom(4).hex()}"
 
 
 def here(path: Path) -> Path:
-    """Where a file stands in this process: where its path says, unless another machine has sent it."""
+    """Return where the sender's ``path`` is on this machine. Without sent files, that is ``path`` itself."""
     if _sent is None or not path.is_absolute() or path.is_relative_to(_root()):
         return path
     if path.is_relative_to(_sent.package):
@@ -68,5 +68,5 @@ def here(path: Path) -> Path:
 
 
 def as_sent(text: str) -> str:
-    """A path or a message, with the names that files have where they were sent from."""
+    """Replace the local paths in ``text`` with the sender's."""
     return text if _sent is None else text.replace(str(_root()), "")

@@ -1,4 +1,4 @@
-"""Work for one thread at a time."""
+"""Serializes work across threads."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ T = TypeVar("T")
 
 
 class Turns:
-    """A lock that its owner may take again, and that a forked process finds free."""
+    """A reentrant lock that is free in a forked child."""
 
     def __init__(self) -> None:
         self._renew()
@@ -24,16 +24,16 @@ class Turns:
         self.lock = threading.RLock()
 
     def taken_by(self, function: Callable[P, T]) -> Callable[P, T]:
-        """The function, which holds the lock while it runs."""
+        """Decorate ``function`` to hold the lock while it runs."""
 
         @wraps(function)
-        def in_turn(*arguments: P.args, **keywords: P.kwargs) -> T:
+        def locked(*arguments: P.args, **keywords: P.kwargs) -> T:
             __tracebackhide__ = True  # for pytest
             with self.lock:
                 return function(*arguments, **keywords)
 
-        return in_turn
+        return locked
 
 
 INTERFACE = Turns()
-"""Calls of the Python interface: a model holds one state at a time, and loading one changes ``sys.path``."""
+"""Serializes calls of the Python API: a model holds one state at a time, and loading one changes ``sys.path``."""

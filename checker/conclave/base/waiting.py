@@ -1,4 +1,4 @@
-"""Waiting for native code in another thread, with an eye on deadlines and Ctrl-C."""
+"""Waits for native code in another thread while polling deadlines and Ctrl-C."""
 
 from __future__ import annotations
 
@@ -15,19 +15,18 @@ from conclave.base.deadline import keep_going
 T = TypeVar("T")
 
 LOOK = 0.05
-"""Seconds between two looks at the deadlines."""
 
 
 def result_of(work: Future[T], stop: Callable[[], object] | None = None) -> T:
-    """The result of work in another thread; raises what the work raises, and as ``keep_going`` does.
+    """Wait for ``work`` and return its result. Raises its exception, or like ``check_deadlines``.
 
-    stop: makes the work end early; it is then waited for. Without it, the work is left to end by itself.
+    stop: cancels the work, which is then awaited. Without it, the work is left to finish by itself.
     """
     try:
         while not wait([work], LOOK).done:
             keep_going()
     except BaseException:
-        while stop is not None and not work.done():  # again and again: it may have begun only just now
+        while stop is not None and not work.done():  # repeatedly, since the work may only just have started
             with suppress(KeyboardInterrupt):
                 stop()
                 wait([work], LOOK)
@@ -36,20 +35,20 @@ def result_of(work: Future[T], stop: Callable[[], object] | None = None) -> T:
 
 
 def aside(items: Iterator[T]) -> Iterator[T]:
-    """Items that are made in another thread, by native code that cannot be stopped. Raises as ``keep_going`` does.
+    """Iterate in another thread, for native code that cannot be stopped. Raises like ``check_deadlines``.
 
-    The thread is then left behind, until it calls ``keep_going`` itself or the process ends.
+    The thread is then abandoned, and runs until it checks the deadlines itself or the process exits.
     """
 
-    def make(made: Future[list[T]]) -> None:
+    def fetch(future: Future[list[T]]) -> None:
         try:
-            made.set_result([*islice(items, 1)])
-        except BaseException as problem:
-            made.set_exception(problem)
+            future.set_result([*islice(items, 1)])
+        except BaseException as error:
+            future.set_exception(error)
 
     while True:
-        made: Future[list[T]] = Future()
-        Thread(target=copy_context().run, args=(make, made), daemon=True).start()
-        if not result_of(made):
+        future: Future[list[T]] = Future()
+        Thread(target=copy_context().run, args=(fetch, future), daemon=True).start()
+        if not result_of(future):
             return
-        yield from made.result()
+        yield from future.result()

@@ -1,4 +1,4 @@
-"""Better machine code for a search that takes long enough, made while it goes on."""
+"""Compiles optimized machine code in the background while a long search runs."""
 
 from __future__ import annotations
 
@@ -12,12 +12,13 @@ if TYPE_CHECKING:
 
 _EARLY = 0.25
 _LATE = 5
-"""A search that has taken this part of the time of a compilation is likely to be worth one: with a core to spare, or
-where it keeps another search from its work, while it gains 5 to 20 percent."""
+"""Search time, in multiples of the compile time, after which a speedup of 5 to 20 percent is likely to pay off. The
+delay is longer if the compiler takes a core from another search.
+"""
 
 
 class BackgroundCompile:
-    """Code that is compiled well by a process of its own, if ever, and used from then on."""
+    """Starts the optimizing compiler in a subprocess and switches the search to its code."""
 
     def __init__(
         self,
@@ -30,7 +31,7 @@ class BackgroundCompile:
         self._made: CompiledApart | None = None
 
     def if_worthwhile(self, seconds: float) -> None:
-        """Begin, if the search has taken so long already that it is likely to take long enough; use what is ready."""
+        """Start compiling once the search has run for long enough, and switch to the code when it is ready."""
         if self._native.is_optimized:
             return
         if self._made is None:
@@ -41,6 +42,5 @@ class BackgroundCompile:
             self._search.go_over_to(self._native.step, self._native.check)
 
     def stop(self) -> None:
-        """Nobody needs better code any more."""
         if self._made is not None and not self._native.is_optimized:
             self._made.stop()

@@ -1,4 +1,4 @@
-"""Every state of a model: in memory, then from disk, for as long as time and memory allow."""
+"""Compiles a model and explores its states, within the limits on time and memory."""
 
 from __future__ import annotations
 
@@ -34,15 +34,15 @@ if TYPE_CHECKING:
 
 _FIRST_SLICE = 0.02
 _SLICE = 0.1
-"""Seconds between two reports of progress."""
+"""Seconds between progress reports."""
 
 _SOON = 1_000_000
-"""With fewer transitions a search goes on although all is decided: then its sizes are known, too, in a moment."""
+"""A smaller search continues after all properties are violated, since exact counts then cost little."""
 
 
 @dataclass
 class Exploration:
-    """A search with what it is a search of, for those who look further into its states."""
+    """A search together with its compiled model, for further analysis of its states."""
 
     request: Request
     system: TransitionSystem
@@ -52,36 +52,34 @@ class Exploration:
     interrupted: bool = False
     seconds: float = 0.0
     long: LongSearch | None = None
-    """What the search was a part of, if it was to outlive memory or the process."""
+    """The driver of the search, if it uses a disk, a checkpoint or a cluster."""
 
     @property
     def model(self) -> Model:
-        """What was explored."""
         return self.system.model
 
     @property
     def is_reduced(self) -> bool:
-        """Whether one state was looked at for all that differ in names alone."""
+        """Whether symmetry reduction is in use."""
         return self.search.representatives is not None
 
     @property
     def is_late(self) -> bool:
-        """Whether the time that there was for an answer is up."""
         return self.request.deadline.left == 0
 
     @property
     def is_complete(self) -> bool:
-        """Whether all states are known."""
+        """Whether all reachable states have been explored."""
         return self.search.status is Status.DONE
 
     @property
     def is_over(self) -> bool:
-        """Whether nothing more is to be found."""
+        """Whether the search has reached a final result."""
         return self.search.status in (Status.DONE, Status.MODEL_ERROR, Status.DECIDED)
 
     @property
     def has_numbers(self) -> bool:
-        """Whether each state can be looked up by its number; of those on disk or on other machines, only some can."""
+        """Whether every state can be looked up by its number, which requires that all are in memory."""
         try:
             self.search.all_in_memory  # noqa: B018
         except MemoryError:
@@ -89,20 +87,19 @@ class Exploration:
         return True
 
     def state(self, number: int) -> State:
-        """The state of the model with this number."""
         return self.system.decode(self.native.layout.unpack(self.search.state(number)))
 
     def trace(self, number: int) -> Trace:
-        """A shortest run to a state, replayed."""
+        """Replay a shortest run to a state."""
         initial, steps = self.path(number)
         return replay(self.model, initial, steps)
 
     def path(self, number: int) -> tuple[State, list[Step]]:
-        """The initial state and the steps of a shortest run to a state."""
+        """Return the initial state and the steps of a shortest run to a state."""
         return self.told(*self.search.path(number))
 
     def told(self, states: NDArray[np.uint64], labels: NDArray[np.uint32]) -> tuple[State, list[Step]]:
-        """The initial state and the steps of a run, given packed states and the labels of the steps between them."""
+        """Return the initial state and the steps of a run that is given as packed states and labels."""
         cells = [self.native.layout.unpack(row) for row in states]
         steps = [self.system.step(int(label), before) for label, before in zip(labels, cells, strict=False)]
         return self.system.decode(cells[0]), steps
@@ -117,15 +114,16 @@ def explore(
     may_reduce: bool = False,
     for_graph: bool = False,
 ) -> Exploration:
-    """Search all states of a model, or as far as memory, Ctrl-C and the deadline of the request allow.
+    """Explore all states of a model, or as many as memory, the deadline and Ctrl-C allow.
 
-    stop_when_decided: end when a violation of every property is known, unless the search may be over soon.
-    persistence: how the search is to outlive memory and the process, in which case the exploration's ``long`` is to be
-    closed. on_violation: told of each property that turns out to be violated, by its number, while the search goes on.
-    may_reduce: where nodes are alike, one state may be looked at for all that differ in their names alone.
-    for_graph: the state graph will be asked for.
-    Raises ``ModelMistake`` where the model is outside of the language, ``UsageError`` where it is too large to begin,
-    ``GaveUp`` where not even the model could be compiled, ``MemoryError`` where not even the initial states fit.
+    stop_when_decided: stop once every property is violated, unless the search is still small.
+    persistence: use a disk, a checkpoint or a cluster. The caller must then close ``Exploration.persistent``.
+    on_violation: called during the search with the index of each violated property.
+    may_reduce: allow symmetry reduction.
+    for_graph: the state graph will be needed afterwards.
+
+    Raises ``ModelMistake`` for an invalid model, ``UsageError`` if it is too large to start, ``GaveUp`` if compilation
+    does not finish, and ``MemoryError`` if the initial states do not fit.
     """
     from conclave.native.compiled import compile_native
 
@@ -134,10 +132,10 @@ def explore(
     with until(deadline):
         with feasible(model, properties, deadline):
             system = compile_model(model, list(properties))
-        # Good code costs no time while modules are imported, which is at the first question of a process.
+        # On the first call in a process, optimization is free: it overlaps with the imports below.
         has_time = not has_company and "conclave.search.memory.memory_search" not in sys.modules
         native = compile_native(system, None if has_time else False, is_probed=not has_tables(model))
-    # imported while the steps are compiled
+    # These imports overlap with the compilation.
     import numpy as np
 
     from conclave.search.background_compile import BackgroundCompile
@@ -148,12 +146,12 @@ def explore(
 
     footprints = cache(partial(footprints_of, system))
     with until(deadline):
-        if native.is_being_compiled:  # otherwise only if the search turns out not to be small
+        if native.is_being_compiled:  # otherwise they are computed only if the search grows large
             footprints()
         step = native.step
     masks = dict.fromkeys(Scope, 0)
-    for k, one in enumerate(properties):
-        masks[one.scope] |= 1 << k
+    for k, prop in enumerate(properties):
+        masks[prop.scope] |= 1 << k
     problem = SearchProblem(
         step,
         native.check,
@@ -168,30 +166,32 @@ def explore(
         np.array(native.relevant(masks[Scope.ALWAYS]), np.uint64),
     )
     decided_after = _SOON if stop_when_decided else None
-    working: Searching
-    long: LongSearch | None = None
+    driver: Searching
+    persistent: LongSearch | None = None
     if persistence is not None:
-        working = long = persistence.begin(request, properties, native, problem, footprints, decided_after)
+        driver = persistent = persistence.begin(request, properties, native, problem, footprints, decided_after)
     else:
-        begin = partial(problem.search, request.memory, request.threads, footprints, decided_after, for_graph)
-        working = AlikeSearch(request, native, problem, begin, decided_after, for_graph) if may_reduce else begin()
-    found = Exploration(request, system, native, working.current, tuple(properties), long=long)
-    begun = time.perf_counter()
-    better = BackgroundCompile(native, working, has_company)
+        new_search = partial(problem.search, request.memory, request.threads, footprints, decided_after, for_graph)
+        driver = (
+            AlikeSearch(request, native, problem, new_search, decided_after, for_graph) if may_reduce else new_search()
+        )
+    exploration = Exploration(request, system, native, driver.current, tuple(properties), long=persistent)
+    started = time.perf_counter()
+    optimizer = BackgroundCompile(native, driver, has_company)
     violated: list[str] = []
-    witnesses = {one.name for one in properties if one.is_witness}
+    witnesses = {prop.name for prop in properties if prop.is_witness}
     try:
-        last, rate = begun, Rate(begun)
-        while working.advance(min(_FIRST_SLICE + (last - begun), _SLICE)) is Status.RUNNING:
-            search = found.search = working.current
+        last, rate = started, Rate(started)
+        while driver.advance(min(_FIRST_SLICE + (last - started), _SLICE)) is Status.RUNNING:
+            search = exploration.search = driver.current
             now = time.perf_counter()
-            better.if_worthwhile(now - begun)
+            optimizer.if_worthwhile(now - started)
             first_violation = search.first_violation
-            for k, one in enumerate(properties):
-                if first_violation[k] >= 0 and one.name not in violated:
-                    violated.append(one.name)
+            for k, prop in enumerate(properties):
+                if first_violation[k] >= 0 and prop.name not in violated:
+                    violated.append(prop.name)
                     if on_violation is not None:
-                        on_violation(found, k)
+                        on_violation(exploration, k)
             if request.watcher is not None:
                 request.watcher(
                     Progress(
@@ -209,11 +209,11 @@ def explore(
                     )
                 )
             last = now
-            if found.is_late or (request.most_states is not None and search.states > request.most_states):
+            if exploration.is_late or (request.most_states is not None and search.states > request.most_states):
                 break
     except KeyboardInterrupt:
-        found.interrupted = not found.is_late
+        exploration.interrupted = not exploration.is_late
     finally:
-        better.stop()
-    found.search, found.seconds = working.current, time.perf_counter() - begun
-    return found
+        optimizer.stop()
+    exploration.search, exploration.seconds = driver.current, time.perf_counter() - started
+    return exploration

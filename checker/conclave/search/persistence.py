@@ -1,4 +1,4 @@
-"""How a search is to outlive memory, the process that runs it, or the machine."""
+"""Options with which a search survives running out of memory, a killed process or a lost machine."""
 
 from __future__ import annotations
 
@@ -20,15 +20,16 @@ if TYPE_CHECKING:
     from conclave.search.resumable import ResumableSearch
 
 EVERY = 60.0
-"""Seconds between two checkpoints, about, unless told otherwise."""
+"""Default interval between checkpoints."""
 
 
 @dataclass(frozen=True)
 class Source:
-    """What is known of the text of a model; by default nothing.
+    """Facts about a model's source, for validating checkpoints. By default, nothing is known.
 
-    digest: of its code; empty if the text does not tell all that the model depends on. edited_at: when the last of the
-    user's files was changed. corrected_after: the releases in which a shipped model in it had other steps.
+    digest: hash of the code; empty if the model depends on more than its source.
+    edited_at: the latest modification time of the user's files.
+    corrected_after: the releases in which a shipped model that it uses had different steps.
     """
 
     digest: str = ""
@@ -38,10 +39,10 @@ class Source:
 
 @dataclass(frozen=True)
 class Persistence:
-    """disk: a directory for files where memory ends, removed at the end. checkpoint: a directory to keep the search in,
-    and to go on from if it is kept there; where memory ends it holds the files too. every: seconds between two saves.
+    """The directories of a resumable search. At least one is required.
 
-    At least one of the directories must be given; with a checkpoint, ``disk`` is not looked at.
+    disk: holds temporary files once memory runs out. It is ignored if there is a checkpoint.
+    checkpoint: the search is saved here at intervals of about ``every`` seconds, and resumed from here.
     """
 
     disk: Path | None = None
@@ -58,10 +59,7 @@ class Persistence:
         footprints: Callable[[], Sequence[Footprint]],
         decided_after: int | None,
     ) -> ResumableSearch:
-        """The search, begun or taken up again.
-
-        Raises ``UsageError`` where the directory holds something else, or cannot be used.
-        """
+        """Start or resume the search. Raises ``UsageError`` if the directory is unusable or holds something else."""
         from conclave.search.adoption import checkpoint_of
         from conclave.search.resumable import ResumableSearch
 
@@ -70,16 +68,16 @@ class Persistence:
             return ResumableSearch(
                 problem, memory, self.disk, threads=threads, footprints=footprints, decided_after=decided_after
             )
-        kept = checkpoint_of(self.checkpoint, request.title, properties, native, problem, self.source)
+        checkpoint = checkpoint_of(self.checkpoint, request.title, properties, native, problem, self.source)
         try:
-            return ResumableSearch(problem, memory, None, kept, self.every, threads, footprints, decided_after)
+            return ResumableSearch(problem, memory, None, checkpoint, self.every, threads, footprints, decided_after)
         except BaseException:
-            kept.close()
+            checkpoint.close()
             raise
 
 
 def sizes_kept(directory: Path | str) -> dict[str, int]:
-    """The sizes that had been found when the checkpoint in a directory was written, if there is one."""
+    """Return the open sizes recorded in the checkpoint in ``directory``, if there is one."""
     from conclave.search.disk.checkpoint import identity_in
 
     sizes: dict[str, int] = identity_in(Path(directory)).get("sizes", {})
@@ -88,11 +86,7 @@ def sizes_kept(directory: Path | str) -> dict[str, int]:
 
 @dataclass(frozen=True)
 class OnCluster:
-    """As ``Persistence``, spread over the machines of a cluster.
-
-    address: of the cluster. checkpoint: where levels are saved; a temporary directory if None. every: seconds between
-    two saves, about.
-    """
+    """Like ``Persistence``, for the cluster at ``address``. Without a checkpoint, a temporary directory is used."""
 
     address: str
     checkpoint: Path | None = None
@@ -108,22 +102,26 @@ class OnCluster:
         footprints: Callable[[], Sequence[Footprint]],
         decided_after: int | None,
     ) -> LastingSearch:
-        """The search, begun or taken up again; raises ``UsageError`` where there is no cluster or no checkpoint."""
+        """Start or resume the search. Raises ``UsageError`` if the cluster or the checkpoint is unusable."""
         from conclave.base.machines import machines, own_digest
         from conclave.search.adoption import checkpoint_of
         from conclave.search.cluster.lasting_search import LastingSearch
         from conclave.search.cluster.ray_crew import PartedProblem, RayCrew
 
-        asked = PartedProblem(native.assembly, replace(problem, step=0, check=0), footprints(), own_digest())
-        with ExitStack() as held:
-            there = held.enter_context(machines(self.address, {}, request.deadline))
-            directory = self.checkpoint or Path(held.enter_context(tempfile.TemporaryDirectory(prefix="conclave-")))
-            kept = checkpoint_of(directory, request.title, properties, native, problem, self.source)
-            held.callback(kept.close)
+        remote = PartedProblem(native.assembly, replace(problem, step=0, check=0), footprints(), own_digest())
+        with ExitStack() as resources:
+            cluster = resources.enter_context(machines(self.address, {}, request.deadline))
+            directory = self.checkpoint or Path(
+                resources.enter_context(tempfile.TemporaryDirectory(prefix="conclave-"))
+            )
+            checkpoint = checkpoint_of(directory, request.title, properties, native, problem, self.source)
+            resources.callback(checkpoint.close)
 
-            def hire() -> RayCrew:
-                return RayCrew(there, asked, request.threads, request.memory, request.deadline)
+            def start_workers() -> RayCrew:
+                return RayCrew(cluster, remote, request.threads, request.memory, request.deadline)
 
-            found = LastingSearch(problem, hire, kept, self.checkpoint is not None, self.every, decided_after)
-            found.held = held.pop_all()
-            return found
+            search = LastingSearch(
+                problem, start_workers, checkpoint, self.checkpoint is not None, self.every, decided_after
+            )
+            search.held = resources.pop_all()
+            return search

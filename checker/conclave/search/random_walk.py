@@ -1,6 +1,6 @@
-"""Single runs of a compiled model in native code: random walks, and runs that follow a given list of steps.
+"""Simulates single runs of a compiled model in native code, either at random or along a given list of labels.
 
-The functions on ``RandomWalk`` are kernels, which are compiled to machine code. ``Walker`` calls them from Python.
+The functions on ``RandomWalk`` are kernels. ``Walker`` calls them from Python.
 """
 
 from __future__ import annotations
@@ -29,58 +29,58 @@ if TYPE_CHECKING:
     Labels = NDArray[np.uint32]
 
 _SLICE = 20_000
-"""Steps between two looks at the clock, at most."""
+"""Maximum number of steps between two checks of the clock."""
 _RATHER = 4
-"""So many times as likely as a fault is any other step: faults that come at once are soon used up, and find less."""
+"""A fault has the weight 1. With equal weights, the fault budget is spent too early and fewer bugs are found."""
 
-# How a walk ended, or that it did not.
+# Return codes of ``go_on``.
 _GOES_ON = 0
 _OVER = 1
 _FAILED = 2
 
 
 class RandomWalk(Struct):
-    """A run on its way: a random one, or one along a plan, of which steps that are not possible are left out."""
+    """A run in progress. It is random, or follows a plan and skips the steps that are not enabled."""
 
-    step: int  # address of the steps
+    step: int  # address of the step function
     questions: Questions
-    violations: Structs[Violations]  # by number of steps
-    words: int  # of a state
-    kinds: Halves  # for each label its rule, above the lowest bits
-    weights: Longs  # by rule, how likely its steps are: 1 for faults, more for others
-    situation_of: Bytes  # by rule, the situation of a state with such steps only
-    taken: Longs  # by rule: how many steps
-    state: int  # address of the words where the walk is
+    violations: Structs[Violations]  # states are identified by their position in the run
+    words: int  # words per state
+    kinds: Halves  # by label: its rule, shifted by GROUP_BITS
+    weights: Longs  # by rule: the relative probability of its steps
+    situation_of: Bytes  # by rule: the situation of a state in which only this rule is enabled
+    taken: Longs  # by rule: the number of steps taken
+    state: int  # address of the current state
     successors: int
     labels: Halves  # of the successors
     path: Halves  # the labels of the steps so far
     length: int
     random: Word
     plan: Halves
-    planned: int  # steps; -1 for a random run
-    next: int  # of the plan
+    planned: int  # length of the plan; -1 for a random run
+    next: int  # position in the plan
 
 
 def go_on(walk: RandomWalk, end: int) -> int:
-    """Take steps until there are ``end`` of them, or no more."""
+    """Take steps until the run has the length ``end`` or cannot continue."""
     while True:
         check_state(walk.questions, EVERY_STATE, walk.state, walk.violations, walk.length)
-        made = call_step(walk.step, walk.state, walk.successors, int(walk.labels), 0, int(walk.kinds))
-        if made < 0:
+        count = call_step(walk.step, walk.state, walk.successors, int(walk.labels), 0, int(walk.kinds))
+        if count < 0:
             return _FAILED
         total = 0
         situation = STUCK
-        for i in range(made):
+        for i in range(count):
             rule = walk.kinds[walk.labels[i]] >> GROUP_BITS
             total += walk.weights[rule]
             situation = min(situation, int(walk.situation_of[rule]))
         if situation != EVERY_STATE:
             check_state(walk.questions, situation, walk.state, walk.violations, walk.length)
-        if made == 0:
+        if count == 0:
             return _OVER
         if walk.length == end:
             return _GOES_ON
-        chosen = next_step(walk, made, total)
+        chosen = next_step(walk, count, total)
         if chosen < 0:
             return _OVER
         label = walk.labels[chosen]
@@ -92,26 +92,26 @@ def go_on(walk: RandomWalk, end: int) -> int:
             store(walk.state + 8 * k, load(source + 8 * k))
 
 
-def next_step(walk: RandomWalk, made: int, total: int) -> int:
-    """Which successor to go on with: that of the plan, or -1 after its end; else any one, as likely as its rule is."""
+def next_step(walk: RandomWalk, count: int, total: int) -> int:
+    """Return the index of the next successor, by the plan or at random by weight; -1 at the end of the plan."""
     if walk.planned >= 0:
-        return planned_step(walk, made)
+        return planned_step(walk, count)
     walk.random += 0xA0761D6478BD642F
-    left = int(fold(walk.random, walk.random ^ 0xE7037ED1A0B428DB) >> 32) * total >> 32
+    remaining = int(fold(walk.random, walk.random ^ 0xE7037ED1A0B428DB) >> 32) * total >> 32
     chosen = 0
     while True:
-        left -= walk.weights[walk.kinds[walk.labels[chosen]] >> GROUP_BITS]
-        if left < 0:
+        remaining -= walk.weights[walk.kinds[walk.labels[chosen]] >> GROUP_BITS]
+        if remaining < 0:
             return chosen
         chosen += 1
 
 
-def planned_step(walk: RandomWalk, made: int) -> int:
-    """The successor by the next step of the plan that is possible; -1 if there is none."""
+def planned_step(walk: RandomWalk, count: int) -> int:
+    """Return the successor for the next enabled step of the plan, or -1."""
     while walk.next < walk.planned:
         wanted = walk.plan[walk.next]
         walk.next += 1
-        for i in range(made):
+        for i in range(count):
             if walk.labels[i] == wanted:
                 return i
     return -1
@@ -122,12 +122,12 @@ def _kernels() -> Kernels:
     from conclave.native.kernels.kernel_compiler import assembly
     from conclave.native.kernels.load_kernels import Kernels, machine_code
 
-    below = [Kernel(one) for one in (check_state, next_step, planned_step)]
-    return Kernels(machine_code(assembly([*below, Kernel(go_on, is_exported=True)])))
+    helpers = [Kernel(function) for function in (check_state, next_step, planned_step)]
+    return Kernels(machine_code(assembly([*helpers, Kernel(go_on, is_exported=True)])))
 
 
 class Walker:
-    """Takes steps of a model, at most so many in a run; ``pause`` is called before a run and now and then in it."""
+    """Simulates runs of at most ``steps`` steps. ``pause`` is called before each run and periodically during it."""
 
     def __init__(
         self, native: Native, properties: Sequence[Property], steps: int, pause: Callable[[], None] = keep_going
@@ -138,8 +138,8 @@ class Walker:
         from conclave.search.memory.questions import Questions, Violations, situations
 
         rules, masks = native.system.rules, dict.fromkeys(Scope, 0)
-        for k, one in enumerate(properties):
-            masks[one.scope] |= 1 << k
+        for k, prop in enumerate(properties):
+            masks[prop.scope] |= 1 << k
         self._native, self._steps, self._pause = native, steps, pause
         self._questions = Questions(native.check, masks[Scope.ALWAYS], masks[Scope.QUIESCENT], masks[Scope.STUCK])
         self.seen = Violations(self._questions.parts)
@@ -160,26 +160,26 @@ class Walker:
 
     @property
     def length(self) -> int:
-        """How many steps the last run took."""
+        """Number of steps in the last run."""
         return self._walk.length
 
     def path(self, length: int) -> Labels:
-        """The labels of the first steps of the last run."""
+        """Return the first ``length`` labels of the last run."""
         return self._arrays["path"][:length].copy()
 
     @property
     def taken(self) -> list[int]:
-        """By rule, how many steps were taken in all runs."""
+        """By rule, the number of steps taken in all runs."""
         return list(map(int, self._arrays["taken"]))
 
-    def at_random(self, start: Words, random: int) -> bool:
-        """Make a random run; whether it ends in a model error. What earlier ones violated is not asked again."""
+    def at_random(self, start: Words, seed: int) -> bool:
+        """Return whether a random run ends in a model error. Properties violated earlier are not checked again."""
         self.seen.rows[:, 1:] = -1
-        self._walk.random = random
+        self._walk.random = seed
         return self._go(start)
 
     def along(self, start: Words, plan: Labels) -> bool:
-        """Take the steps of a plan, without those that are not possible; whether that ends in a model error."""
+        """Take the enabled steps of ``plan``, and return whether the run ends in a model error."""
         self.seen.clear()
         self._walk.set(plan=plan, planned=len(plan), next=0)
         return self._go(start)
@@ -190,6 +190,6 @@ class Walker:
         while True:
             self._pause()
             end = min(self._steps, end + _SLICE)
-            ending = _kernels().go_on(self._walk, end)
-            if ending != _GOES_ON or end == self._steps or self.seen.first.max() >= 0:
-                return ending == _FAILED
+            outcome = _kernels().go_on(self._walk, end)
+            if outcome != _GOES_ON or end == self._steps or self.seen.first.max() >= 0:
+                return outcome == _FAILED

@@ -1,4 +1,4 @@
-"""A search that outlives memory and the process: in memory first, then from disk, with checkpoints now and then."""
+"""A search that starts in memory, moves to disk when memory runs out, and saves checkpoints periodically."""
 
 from __future__ import annotations
 
@@ -24,16 +24,15 @@ if TYPE_CHECKING:
 
 
 class ResumableSearch:
-    """A ``LongSearch`` of a subject.
+    """A ``PersistentSearch`` on one machine. Raises ``UsageError`` if the disk is unusable.
 
-    memory: bytes. disk: a directory in which files are put where memory ends, and removed at the end. checkpoint:
-    what to go on from, if there is anything, and to save to; its directory is used for files too. every: seconds
-    between two of its saves, about. Raises ``UsageError`` where the disk cannot be used.
+    disk: directory for temporary files once ``memory`` bytes are exhausted.
+    checkpoint: resumed if it exists, and saved at intervals of about ``every`` seconds. It also holds the files.
     """
 
     def __init__(
         self,
-        subject: SearchProblem,
+        problem: SearchProblem,
         memory: int,
         disk: Path | None = None,
         checkpoint: Checkpoint | None = None,
@@ -42,63 +41,56 @@ class ResumableSearch:
         footprints: Callable[[], Sequence[Footprint]] | None = None,
         decided_after: int | None = None,
     ) -> None:
-        self._subject, self._memory, self._threads, self._footprints = subject, memory, threads, footprints
+        self._subject, self._memory, self._threads, self._footprints = problem, memory, threads, footprints
         self._checkpoint, self._every, self._decided_after = checkpoint, every, decided_after
         self._directory = disk
         self._temporary = _directory_in(disk) if disk is not None else None
         self._levels: list[RowFile] = []
-        """The levels that are in the checkpoint, while the search is in memory."""
+        """The levels saved in the checkpoint, while the search is in memory."""
         self._saved_at = time.perf_counter()
         self._saving_takes = 0.0
         self.resumed: int | None = None
-        """The states that were known from the checkpoint, if the search went on from one."""
         self.problem = ""
-        """What the system says of the disk, once it does not do any more."""
         self.notes: list[str] = [] if checkpoint is None else checkpoint.notes
-        """What else has happened, for people."""
         self.unsaved = ""
-        """What the system said when a checkpoint could not be written; the search went on without it."""
         self._in_memory: MemorySearch | None = None
         self._on_disk: DiskSearch | None = None
         self._begin()
 
     @property
     def current(self) -> Search:
-        found = self._on_disk or self._in_memory
-        assert found is not None
-        return found
+        search = self._on_disk or self._in_memory
+        assert search is not None
+        return search
 
     def advance(self, seconds: float) -> Status:
-        """Explore for about so many seconds, and say what it came to so far."""
         try:
             status = self.current.advance(seconds)
             if status is Status.OUT_OF_MEMORY and self._in_memory is not None:
                 self._leave_memory(self._in_memory)
                 status = self.current.status
-        except OSError as problem:
-            self.problem = str(problem)
+        except OSError as error:
+            self.problem = str(error)
             return Status.OUT_OF_DISK
         if self._checkpoint is not None and self._checkpoint.is_in_doubt:
             self._confirm(self._checkpoint, status)
-        # saving is not to take more than a tenth of the time
+        # Spend at most a tenth of the time on saving.
         wait = max(self._every, 10 * self._saving_takes)
         if status is Status.RUNNING and time.perf_counter() - self._saved_at >= wait:
             try:
                 self._save()
-            except OSError as problem:
+            except OSError as error:
                 if self._on_disk is not None:
-                    self.problem = str(problem)
+                    self.problem = str(error)
                     return Status.OUT_OF_DISK
-                self.unsaved, self._saved_at = str(problem), time.perf_counter()
+                self.unsaved, self._saved_at = str(error), time.perf_counter()
         return status
 
     def go_over_to(self, step: int, check: int) -> None:
-        """Other code for the same step and check, at any time."""
         self._subject = replace(self._subject, step=step, check=check)
         self.current.go_over_to(step, check)
 
     def close(self, is_done: bool) -> None:
-        """End it, whatever it came to; is_done: all has been found out, so that nothing is to be kept."""
         if self._on_disk is not None:
             self._on_disk.close()
         if self._temporary is not None:
@@ -110,15 +102,13 @@ class ResumableSearch:
 
     @property
     def directory(self) -> Path | None:
-        """Where the files are."""
         return self._checkpoint.directory if self._checkpoint is not None else self._directory
 
     @property
     def is_kept(self) -> bool:
-        """Whether there is a checkpoint to go on from."""
         return self._checkpoint is not None and self._checkpoint.exists
 
-    # Inside
+    # Internals
 
     def _begin(self) -> None:
         content = self._checkpoint.content if self._checkpoint is not None else None
@@ -146,22 +136,19 @@ class ResumableSearch:
         return self._checkpoint.store
 
     def _leave_memory(self, search: MemorySearch) -> None:
-        """Go over from memory to disk."""
-        found = self._disk_search(_kept_free(self._memory))
-        found.take_over(levels_of(search), progress_of(search))
+        on_disk = self._disk_search(_kept_free(self._memory))
+        on_disk.take_over(levels_of(search), progress_of(search))
         self._give_up_levels()
-        self._on_disk, self._in_memory = found, None
-        found.allow(self._memory)
+        self._on_disk, self._in_memory = on_disk, None
+        on_disk.allow(self._memory)
 
     def _give_up_levels(self) -> None:
-        """Files of levels that were in memory are not needed any more."""
         if self._checkpoint is not None:
             for level in self._levels:
                 self._checkpoint.store.drop(level)
         self._levels = []
 
     def _go_on(self, content: dict[str, Any]) -> None:
-        """Go on from a checkpoint."""
         assert self._checkpoint is not None
         files = self._checkpoint.files
         if content["kind"] == "disk":
@@ -171,9 +158,9 @@ class ResumableSearch:
             self._levels = [files[name] for name in content["levels"]]
             progress = LevelStart.of_dict(content["progress"])
             try:
-                found = self._memory_search()
-                put_back(found, self._levels, progress)
-                self._in_memory = found
+                search = self._memory_search()
+                put_back(search, self._levels, progress)
+                self._in_memory = search
             except MemoryError:
                 self._on_disk = self._disk_search(self._memory)
                 self._on_disk.take_over((level.blocks() for level in self._levels), progress)
@@ -181,9 +168,9 @@ class ResumableSearch:
         self.resumed = self.current.states
 
     def _confirm(self, checkpoint: Checkpoint, status: Status) -> None:
-        """Compare with a checkpoint that is in doubt; raises ``UsageError`` where it is of another model."""
-        found = self.current
-        sizes = found.level_sizes if isinstance(found, DiskSearch) else level_sizes(found.all_in_memory)
+        """Compare level sizes with an unconfirmed checkpoint. Raises ``UsageError`` if they differ."""
+        search = self.current
+        sizes = search.level_sizes if isinstance(search, DiskSearch) else level_sizes(search.all_in_memory)
         try:
             self.resumed = checkpoint.confirm(sizes, status is Status.DONE)
         except UsageError:
@@ -191,10 +178,10 @@ class ResumableSearch:
             raise
 
     def _save(self) -> None:
-        """Write a checkpoint, if there is to be one and this is a point to go on from."""
+        """Write a checkpoint, if one was requested and the search can resume from this point."""
         if self._checkpoint is None or self._checkpoint.is_in_doubt:
             return
-        begun = time.perf_counter()
+        started = time.perf_counter()
         if self._in_memory is not None:
             search = self._in_memory
             for level in range(len(self._levels), search.depth + 1):
@@ -206,18 +193,18 @@ class ResumableSearch:
         else:
             return
         self._saved_at = time.perf_counter()
-        self._saving_takes = self._saved_at - begun
+        self._saving_takes = self._saved_at - started
 
 
 def _directory_in(disk: Path) -> tempfile.TemporaryDirectory[str]:
-    """A directory for files that are removed at the end: found out at once whether there can be one."""
+    """Create the directory up front, so that an unusable disk is reported early."""
     try:
         disk.mkdir(parents=True, exist_ok=True)
         return tempfile.TemporaryDirectory(prefix="conclave-", dir=disk)
-    except OSError as problem:
-        raise UsageError(f"--disk {disk} cannot be used: {problem}") from None
+    except OSError as error:
+        raise UsageError(f"--disk {disk} cannot be used: {error}") from None
 
 
 def _kept_free(memory: int) -> int:
-    """The bytes of the memory that are kept for going over to disk."""
+    """Return the memory set aside for the move to disk."""
     return max(memory // 16, min(memory // 4, 16 << 20))

@@ -1,4 +1,4 @@
-"""What every search of reachable states offers, wherever it keeps them."""
+"""The interface of all searches for reachable states, wherever they store them."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ if TYPE_CHECKING:
 
 
 class Status(Enum):
-    """What a search came to: RUNNING may be continued, all others are final."""
+    """State of a search. Only RUNNING can be continued."""
 
     RUNNING = "running"
     DONE = "done"
@@ -28,23 +28,22 @@ class Status(Enum):
 
 
 class Search(ABC):
-    """All states that are reachable from the initial ones, found breadth first.
+    """Breadth-first search of all reachable states.
 
-    A search owes exact answers: no state is left out or counted twice, and ``path`` is a shortest one. It is advanced
-    in slices until its status is final; counts grow meanwhile. States have numbers, which may change until the level
-    that is being found is complete.
+    Results are exact: no state is omitted or counted twice, and ``path`` returns a shortest path. The search is
+    advanced in time slices until its status is final. State numbers may change until the newest level is complete.
     """
 
-    # What only some searches have to say.
+    # Defaults that only some searches override.
 
     @property
     def is_making_room(self) -> bool:
-        """Whether it has to make room before it can go on."""
+        """Whether tables must grow or be rebuilt before exploration continues."""
         return False
 
     @property
     def is_out_of_numbers(self) -> bool:
-        """Whether OUT_OF_MEMORY means that there are more states than can be numbered."""
+        """Whether OUT_OF_MEMORY means that state numbers have run out."""
         return False
 
     @property
@@ -54,46 +53,46 @@ class Search(ABC):
 
     @property
     def on_disk(self) -> int:
-        """Bytes of the files that the states are in."""
+        """Bytes of the files that hold states."""
         return 0
 
     @property
     def representatives(self) -> int | None:
-        """States that were looked at, where one stands for all that differ in the names of nodes alone."""
+        """Number of orbit representatives explored; None without symmetry reduction."""
         return None
 
     def remote_records(self) -> list[bytes]:
-        """What the probes in other processes have recorded: see ``native/probes.py``."""
+        """Return the coverage records of other processes: see ``native/probes.py``."""
         return []
 
     # Progress.
 
     @property
     def current(self) -> Search:
-        """What finds the states: itself."""
+        """The search itself, so that it is also a ``SearchDriver``."""
         return self
 
     @abstractmethod
     def advance(self, seconds: float) -> Status:
-        """Explore for about so many seconds, and say what it came to so far."""
+        """Explore for about ``seconds`` and return the status."""
 
     @abstractmethod
     def go_over_to(self, step: int, check: int) -> None:
-        """Other code for the same step and check, at any time."""
+        """Switch to equivalent step and check functions. This is allowed at any time."""
 
     @property
     @abstractmethod
     def status(self) -> Status:
-        """What the search came to so far."""
+        """The current status."""
 
     @property
     def all_in_memory(self) -> MemorySearch:
-        """The search in memory that has every state, or every representative; raises ``MemoryError`` without one."""
+        """The in-memory search that holds all states or representatives. Raises ``MemoryError`` if there is none."""
         raise MemoryError("the states are on disk, and what runs do is decided in memory only")
 
     @property
     def nearest(self) -> MemorySearch | None:
-        """A search in memory that has looked at the first states one by one, if there is any."""
+        """An in-memory search of the first levels without symmetry reduction, if there is one."""
         return None
 
     # Sizes.
@@ -101,32 +100,32 @@ class Search(ABC):
     @property
     @abstractmethod
     def states(self) -> int:
-        """States found so far."""
+        """Number of states found so far."""
 
     @property
     @abstractmethod
     def transitions(self) -> int:
-        """Steps of all states expanded so far, those to known states included."""
+        """Number of transitions out of the expanded states, including those to visited states."""
 
     @property
     @abstractmethod
     def depth(self) -> int:
-        """Steps from the initial states to the level being expanded: at the end, to the farthest state."""
+        """The level being expanded; at the end, the distance to the farthest state."""
 
     @property
     @abstractmethod
     def terminal_states(self) -> int:
-        """States expanded so far that have no step."""
+        """Number of expanded states without an enabled step."""
 
     @property
     @abstractmethod
     def quiescent_states(self) -> int:
-        """States expanded so far that have no step but faults, terminal ones included."""
+        """Number of expanded states in which only faults are enabled, including terminal states."""
 
     @property
     @abstractmethod
     def frontier(self) -> int:
-        """States found but not expanded yet."""
+        """Number of states found but not yet expanded."""
 
     @property
     @abstractmethod
@@ -136,76 +135,76 @@ class Search(ABC):
     @property
     @abstractmethod
     def taken(self) -> NDArray[np.int64]:
-        """For each rule, how many transitions it made."""
+        """By rule, the number of its transitions."""
 
     @property
     @abstractmethod
     def enabled(self) -> NDArray[np.int64]:
-        """For each rule, in how many of the states expanded it was enabled."""
+        """By rule, the number of expanded states in which it is enabled."""
 
     @property
     @abstractmethod
     def fresh(self) -> NDArray[np.int64]:
-        """For each rule, how many states it was the first to lead to; that depends on the order of the search."""
+        """By rule, the number of states that it reached first. This depends on the search order."""
 
-    # Findings, and how to get there.
+    # Violations and paths.
 
     @property
     @abstractmethod
     def first_violation(self) -> list[int]:
-        """For each property, and each that there might be: the number of a nearest state that violates it, or -1."""
+        """By property, the number of a shallowest violating state, or -1. The list may have extra entries."""
 
     @property
     @abstractmethod
     def error_state(self) -> int:
-        """The state of which a step is a model error, or -1."""
+        """The number of a state in which a step is a model error, or -1."""
 
     @abstractmethod
     def state(self, index: int) -> NDArray[np.uint64]:
-        """The words of a state. Raises ``IndexError`` for a number that no state has."""
+        """Return the words of a state. Raises ``IndexError`` if there is no such state."""
 
     @abstractmethod
     def level(self, index: int) -> int:
-        """Steps on a shortest path from the initial states to a state."""
+        """Return the distance of a state from the initial states."""
 
     @abstractmethod
     def path(self, index: int) -> tuple[NDArray[np.uint64], NDArray[np.uint32]]:
-        """A shortest path to a state: (length + 1, words) states from an initial one on, (length) labels."""
+        """Return the states and the labels of a shortest path from an initial state."""
 
 
 class Searching(Protocol):
-    """Work on a search. What finds the states may change: from disk, after a lost machine, up to symmetry."""
+    """Advances a search and may replace it: to move to disk, to recover from a lost worker, or to use symmetry."""
 
     @property
     def current(self) -> Search:
-        """What finds the states at the moment."""
+        """The search that is active now."""
 
     def advance(self, seconds: float) -> Status:
-        """Explore for about so many seconds, and say what it came to so far."""
+        """Explore for about ``seconds`` and return the status."""
 
     def go_over_to(self, step: int, check: int) -> None:
-        """Other code for the same step and check, at any time."""
+        """Switch to equivalent step and check functions. This is allowed at any time."""
 
 
 class LongSearch(Searching, Protocol):
-    """Work that outlives memory, the process or a machine. It is to be closed."""
+    """A driver that survives the exhaustion of memory, or the loss of a process or machine. It must be closed."""
 
     problem: str
-    """What the system says of the disk, if that has ended the search."""
+    """The operating system's message, if a disk error ended the search."""
     unsaved: str
-    """What the system said when a checkpoint could not be written; the search went on without it."""
+    """The operating system's message, if a checkpoint could not be written. The search continues without it."""
     resumed: int | None
-    """The states that were known from the checkpoint, if the search went on from one."""
+    """Number of states taken from the checkpoint, if the search was resumed."""
     notes: list[str]
-    """What else has happened, for people."""
+    """Further messages for the user."""
 
     @property
     def directory(self) -> Path | None:
-        """Where the files are."""
+        """The directory that holds the files."""
 
     @property
     def is_kept(self) -> bool:
-        """Whether there is a checkpoint to go on from."""
+        """Whether there is a checkpoint to resume from."""
 
     def close(self, is_done: bool) -> None:
-        """End it, whatever it came to; is_done: all has been found out, so that nothing is to be kept."""
+        """Release all resources. If ``is_done``, the checkpoint is removed too."""

@@ -47,7 +47,7 @@ def figures(search: Any) -> tuple[int, int, int]:
 
 
 @pytest.mark.parametrize("size", [1, 2, 3, 7])
-def test_parts_find_what_one_search_finds(size: int) -> None:
+def test_partitions_agree_with_a_single_search(size: int) -> None:
     crew = LocalCrew(five(), (), size)
     search = ClusterSearch(five(), crew)
     assert finished(search) is Status.DONE
@@ -56,7 +56,7 @@ def test_parts_find_what_one_search_finds(size: int) -> None:
     assert max(own) < 1.3 * min(own)
 
 
-def test_small_portions_change_nothing(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_frequent_exchanges_change_nothing(monkeypatch: pytest.MonkeyPatch) -> None:
     """A part is heard when it has many rows for others, or has worked for long; both are seldom here otherwise."""
     for name, value in (("PORTION", 500), ("MOST_ROWS", 50), ("MOST_SENT", 16)):
         monkeypatch.setattr(module_of_parts, name, value)
@@ -75,7 +75,7 @@ def test_memory_adds_up() -> None:
     assert search.states == 541_992
 
 
-def test_a_part_without_memory() -> None:
+def test_a_partition_out_of_memory() -> None:
     crew = LocalCrew(five(), (), 2)
     crew._parts[1] = Part(five(), 1, 2, 1 << 20, ())
     search = ClusterSearch(five(), crew)
@@ -125,7 +125,7 @@ def lasting(directory: Path, losses: list[int], sizes: list[int]) -> LastingSear
 
 @settings(max_examples=cases(12), deadline=None)
 @given(st.lists(st.integers(3, 400), max_size=3), st.lists(st.integers(1, 4), min_size=4, max_size=4))
-def test_lost_parts_change_nothing(losses: list[int], sizes: list[int]) -> None:
+def test_lost_workers_change_nothing(losses: list[int], sizes: list[int]) -> None:
     with TemporaryDirectory() as directory:
         search = lasting(Path(directory), losses, sizes)
         assert finished(search) is Status.DONE
@@ -134,7 +134,7 @@ def test_lost_parts_change_nothing(losses: list[int], sizes: list[int]) -> None:
         assert not any(Path(directory).iterdir())
 
 
-def test_who_is_lost_each_time_has_too_little_memory(tmp_path: Path) -> None:
+def test_repeated_worker_loss_counts_as_out_of_memory(tmp_path: Path) -> None:
     search = lasting(tmp_path, [4] * 9, [1] * 9)
     assert finished(search) is Status.OUT_OF_MEMORY
     assert len(search.notes) == MOST_ATTEMPTS - 1
@@ -142,7 +142,7 @@ def test_who_is_lost_each_time_has_too_little_memory(tmp_path: Path) -> None:
         lasting(tmp_path / "other", [0] * 9, [1] * 9)
 
 
-def test_one_machine_and_many_go_on_with_what_the_others_have_saved(tmp_path: Path) -> None:
+def test_one_machine_and_a_cluster_resume_each_others_checkpoints(tmp_path: Path) -> None:
     def alone() -> ResumableSearch:
         return ResumableSearch(five(), MEMORY, None, Checkpoint(tmp_path, {}), 0.0)
 

@@ -34,7 +34,7 @@ class Table:
         return sorted(int(state) for state in plain)
 
 
-def test_a_table_is_empty_when_it_is_begun_anew_in_the_same_memory() -> None:
+def test_a_reset_table_is_empty() -> None:
     table = Table()
     table.candidates.begin(1000)
     address = table.fields.table
@@ -48,7 +48,7 @@ def test_a_table_is_empty_when_it_is_begun_anew_in_the_same_memory() -> None:
         assert table.fields.table == address
 
 
-def test_a_table_has_the_room_that_is_asked_for() -> None:
+def test_a_table_has_the_requested_capacity() -> None:
     table = Table()
     table.candidates.begin(1000)
     small = table.candidates.memory

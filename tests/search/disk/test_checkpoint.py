@@ -30,7 +30,7 @@ def written(directory: Path) -> RowFile:
     return file
 
 
-def test_what_was_written_is_read_and_what_was_left_over_is_removed(tmp_path: Path) -> None:
+def test_committed_files_are_read_and_leftovers_removed(tmp_path: Path) -> None:
     file = written(tmp_path)
     checkpoint = Checkpoint(tmp_path, IDENTITY)
     assert checkpoint.content is not None and checkpoint.content["kind"] == "test"
@@ -53,7 +53,7 @@ def test_a_changed_byte_is_noticed(place: int, tmp_path: Path) -> None:
         Checkpoint(tmp_path, IDENTITY)
 
 
-def test_a_file_that_is_cut_off_or_missing_is_noticed(tmp_path: Path) -> None:
+def test_a_truncated_or_missing_file_is_detected(tmp_path: Path) -> None:
     path = written(tmp_path).path
     path.write_bytes(path.read_bytes()[:-8])
     with pytest.raises(UsageError, match="damaged"):
@@ -64,7 +64,7 @@ def test_a_file_that_is_cut_off_or_missing_is_noticed(tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize("text", ["", "{}", "[1]", '{"body": 1, "digest": 2}'])
-def test_a_manifest_that_is_none_is_noticed(text: str, tmp_path: Path) -> None:
+def test_an_invalid_manifest_is_detected(text: str, tmp_path: Path) -> None:
     written(tmp_path)
     (tmp_path / "manifest.json").write_text(text)
     with pytest.raises(UsageError, match="damaged"):
@@ -111,7 +111,7 @@ def test_two_processes_do_not_use_one_checkpoint(tmp_path: Path) -> None:
     Checkpoint(tmp_path, IDENTITY).close()
 
 
-def test_a_directory_that_is_none(tmp_path: Path) -> None:
+def test_a_path_that_is_not_a_directory(tmp_path: Path) -> None:
     (tmp_path / "file").write_text("")
     with pytest.raises(UsageError, match="cannot be used"):
         Checkpoint(tmp_path / "file", IDENTITY)
@@ -125,7 +125,7 @@ def test_a_directory_with_other_things_is_refused_and_left_as_it_is(name: str, t
     assert [(path.name, path.read_text()) for path in tmp_path.iterdir()] == [(name, '{"name": "mine"}')]
 
 
-def test_what_comes_into_a_checkpoint_later_is_left_there(tmp_path: Path) -> None:
+def test_files_added_later_are_left_alone(tmp_path: Path) -> None:
     written(tmp_path)
     (tmp_path / "lock").write_text("mine")
     checkpoint = Checkpoint(tmp_path, IDENTITY)
@@ -146,7 +146,7 @@ def test_only_a_directory_that_was_made_for_it_is_removed(tmp_path: Path) -> Non
         assert (tmp_path / name).exists() == remains
 
 
-def test_a_kill_before_the_first_manifest_is_no_hindrance(tmp_path: Path) -> None:
+def test_a_kill_before_the_first_manifest_is_harmless(tmp_path: Path) -> None:
     Checkpoint(tmp_path, IDENTITY).close()
     (tmp_path / "manifest.json.new").write_text('{"dig')
     assert Checkpoint(tmp_path, IDENTITY).content is None

@@ -156,7 +156,7 @@ def grid(count: int) -> Components:
 
 @pytest.mark.parametrize("block", [SHORT, LONG])
 @pytest.mark.parametrize("memory", [TINY, PLENTY])
-def test_what_all_files_say_of_a_state_is_joined(
+def test_sleep_sets_from_all_files_are_merged(
     memory: int, block: int, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     machine = grid(7)
@@ -179,7 +179,7 @@ def masks_of(search: DiskSearch) -> list[int]:
 
 
 @pytest.mark.parametrize("again", ["as it was", "without footprints", "another order"])
-def test_what_may_be_skipped_is_known_after_a_kill(again: str, tmp_path: Path) -> None:
+def test_sleep_sets_survive_a_kill(again: str, tmp_path: Path) -> None:
     """All of it, between any two blocks; the groups are those of the process before."""
     machine = grid(6)
     counting = Counting(machine)
@@ -250,7 +250,7 @@ def test_a_level_from_memory_is_expanded_whole(tmp_path: Path) -> None:
     long.close(is_done=True)
 
 
-def test_nothing_commutes_before_it_is_known() -> None:
+def test_no_edge_is_skipped_before_groups_are_computed() -> None:
     kinds = Kinds(np.array([0, 2, 3], np.uint32))
     assert (kinds.of >> np.uint32(GROUP_BITS)).tolist() == [0, 0, 1]
     assert not kinds.commute and not kinds.below.any()

@@ -68,7 +68,7 @@ def problems(draw: st.DrawFn) -> tuple[int, list[State], list[list[State]]]:
 
 @settings(max_examples=cases(300), suppress_health_check=[HealthCheck.function_scoped_fixture])
 @given(problems())
-def test_what_any_file_has_is_dropped(problem: tuple[int, list[State], list[list[State]]]) -> None:
+def test_rows_in_any_visited_file_are_dropped(problem: tuple[int, list[State], list[list[State]]]) -> None:
     words, rows, files = problem
     known = {state for file in files for state in file}
     assert dropped(rows, files, words) == [0 if row in known else k for k, row in enumerate(rows, 1)]
@@ -83,7 +83,7 @@ def test_rows_and_states_of_any_density(many: int, few: int) -> None:
     assert dropped(states, [rows], 1) == [0 if row in set(rows) else k for k, row in enumerate(states, 1)]
 
 
-def test_files_are_closed_in_the_end(tmp_path: Path) -> None:
+def test_files_are_closed_on_exit(tmp_path: Path) -> None:
     file = written(Store(tmp_path, durable=False), [(1,), (2,)], 1)
     room = np.empty((rows_of_block(1), 1), np.uint64)
     with Known(load_kernels(), [file], room) as known:

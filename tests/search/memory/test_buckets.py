@@ -66,7 +66,7 @@ def test_large_buckets_stay_where_they_are() -> None:
     assert len(addresses) == 1
 
 
-def test_less_than_wanted_may_be_enough() -> None:
+def test_a_smaller_capacity_may_suffice() -> None:
     """Buckets end with a huge page, the one before if that will do."""
     _, shards = some_shards()
     buckets = Buckets(64 << 20)
@@ -80,7 +80,7 @@ def test_less_than_wanted_may_be_enough() -> None:
 
 @pytest.mark.parametrize("per_state", [8, 12, 100.5])
 @pytest.mark.parametrize("states", [0, 50_000])
-def test_what_fits_into_memory(states: int, per_state: float) -> None:
+def test_max_capacity_fits_in_memory(states: int, per_state: float) -> None:
     memory = 10_000_000
     found = capacity_within(memory, states, per_state, SHARDS)
     assert bytes_of_buckets(found, SHARDS) + (SHARDS * found - states) * per_state <= memory * 1.001
@@ -88,7 +88,7 @@ def test_what_fits_into_memory(states: int, per_state: float) -> None:
     assert bytes_of_buckets(more, SHARDS) + (SHARDS * more - states) * per_state > memory
 
 
-def test_larger_numbers_take_more_room() -> None:
+def test_wider_ids_take_more_memory() -> None:
     """Just as many states as have short numbers where more with long ones would not fit, and at last those."""
     short, most = 1 << 24, MOST_IN_A_SHARD
     assert [layout_for(count) for count in (1, short, short + 1, most, 2 * most)] == [LAYOUTS[0]] * 2 + [LAYOUTS[1]] * 3

@@ -28,7 +28,7 @@ def resident(array: np.ndarray) -> int:  # type: ignore[type-arg]
 
 
 @pytest.mark.parametrize("kind", [np.uint32, np.int64])
-def test_a_part_is_given_back(kind: type) -> None:
+def test_a_range_is_released(kind: type) -> None:
     array = reserve(1 << 20, kind, huge=False)
     before = resident(array)
     array[:] = 7
@@ -59,7 +59,7 @@ def test_pages_are_huge_as_far_as_they_are_full() -> None:
     assert resident(array) - before < array.nbytes + (1 << 13)
 
 
-def test_what_has_been_freed_is_given_back() -> None:
+def test_freed_memory_returns_to_the_system() -> None:
     """Where the C library is one that can do so: forty megabytes below something that is still in use."""
     if not hasattr(ctypes.CDLL(None), "malloc_trim"):
         pytest.skip("the C library cannot")

@@ -95,7 +95,7 @@ def test_random_tables(table: dict[str, Any], masks: tuple[int, int, int]) -> No
 
 @settings(max_examples=cases(200))
 @given(tables(), st.lists(st.integers(0, 15), min_size=4, max_size=4), st.integers(1, 15), st.integers(1, 2))
-def test_what_a_check_does_not_depend_on_changes_nothing(
+def test_irrelevant_bits_change_no_result(
     table: dict[str, Any], violated: list[int], always: int, threads: int
 ) -> None:
     """The two lowest bits of a state's number decide what is violated."""
@@ -108,7 +108,7 @@ def test_what_a_check_does_not_depend_on_changes_nothing(
         assert firsts == naive.first_level
 
 
-def test_a_state_is_checked_only_if_it_may_be_other_than_the_one_before() -> None:
+def test_a_state_is_checked_only_if_relevant_bits_changed() -> None:
     checked = []
 
     @ctypes.CFUNCTYPE(ctypes.c_uint64, ctypes.POINTER(ctypes.c_uint64), ctypes.c_uint64)

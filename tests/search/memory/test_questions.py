@@ -54,7 +54,7 @@ def expected(k: int, scope: Scope) -> int:
 
 
 @pytest.mark.parametrize("from_disk", [False, True])
-def test_each_property_is_answered(tmp_path: Path, from_disk: bool) -> None:
+def test_each_property_is_checked(tmp_path: Path, from_disk: bool) -> None:
     scopes = [list(Scope)[k // 7 % 3] for k in range(MANY)]
     asked = [Property(f"not at {k}", scope, is_not_at(k + 1000 * (k % 5 == 0))) for k, scope in enumerate(scopes)]
     keep = Persistence(disk=tmp_path) if from_disk else None
@@ -71,7 +71,7 @@ def test_each_property_is_answered(tmp_path: Path, from_disk: bool) -> None:
         exploration.long.close(is_done=True)
 
 
-def test_the_counterexample_that_is_told_violates_the_property() -> None:
+def test_the_reported_counterexample_violates_the_property() -> None:
     body = {f"p{k}": invariant(is_not_at(k)) for k in range(100)}
     run = ask(Request(type("Many", (Chain,), body)(), "many", [], 1 << 28))
     for k in range(100):

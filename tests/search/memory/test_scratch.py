@@ -11,7 +11,7 @@ NODES = 5
 
 
 @pytest.mark.parametrize(("field", "count"), [("numbers", structs.BATCH * 2 * NODES), ("stocks", 2 * NODES)])
-def test_numbers_of_rows_are_forgotten(field: str, count: int) -> None:
+def test_cached_row_ids_are_invalidated(field: str, count: int) -> None:
     """Those of a tree mean nothing in another one."""
     scratch = Scratch(structs.Scratch.new(), 7, NODES, 3, 100)
     numbers = scratch._arrays[field]

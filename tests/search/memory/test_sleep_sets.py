@@ -243,13 +243,13 @@ def test_very_many_footprints(seed: int) -> None:
             assert not found.below[group] >> other_group & 1 or other.may_go_first(one)
 
 
-def test_what_a_thousand_steps_have_in_common_is_found_in_a_moment() -> None:
+def test_a_thousand_steps_are_grouped_quickly() -> None:
     footprints = [Footprint(k, 1, 1, 1) for k in range(1200)]
     with until(Deadline(5)):
         assert set(commuting(footprints).below) == {0}
 
 
-def test_reading_what_another_changes_is_not_independent() -> None:
+def test_a_read_conflicts_with_a_write() -> None:
     reads, changes, elsewhere = Footprint(0, 1, 1, 2), Footprint(1, 1, 1, 1), Footprint(2, 1, 4, 4)
     assert not reads.may_go_first(changes) and not changes.may_go_first(reads)
     for one in (reads, changes):
@@ -388,7 +388,7 @@ def by_name(model: Any) -> dict[str, Footprint]:
     return {rule_of[one.first]: one for one in footprints_of(system)}
 
 
-def test_who_puts_may_go_before_who_takes() -> None:
+def test_a_push_left_commutes_with_a_pop() -> None:
     """But not the other way round, and not where anybody looks how long the queue is."""
     found = by_name(Lines())
     puts, takes = {"put", "put_if_open", "put_two", "pass_back"}, {"take", "take_a_one", "pass_on"}
@@ -402,7 +402,7 @@ def test_who_puts_may_go_before_who_takes() -> None:
     assert not found["turn"].may_go_first(found["put_if_open"])
 
 
-def test_only_the_head_may_be_looked_at() -> None:
+def test_a_pop_may_read_only_the_head() -> None:
     """Every way to look at a queue by itself, whatever the language makes of it."""
     terms = Terms()
     queue, zero, one = terms.fifo_cell(5, 1, 4), terms.int(0), terms.int(1)
@@ -491,12 +491,12 @@ def test_models_with_queues(model: Any) -> None:
 
 
 @pytest.mark.parametrize("model", [*SMALL, *LARGER], ids=lambda model: type(model).__name__)
-def test_who_may_go_first_goes_first(model: Any) -> None:
+def test_left_commuting_steps_commute(model: Any) -> None:
     assert demand_both_orders(model, 700) > 0
 
 
 @pytest.mark.parametrize("seed", range(cases(150)))
-def test_who_may_go_first_goes_first_in_random_models(seed: int) -> None:
+def test_left_commuting_steps_commute_in_random_models(seed: int) -> None:
     demand_both_orders(model_of(seed).model(), 40)
 
 

@@ -64,7 +64,7 @@ def demand_same_graph(search: MemorySearch) -> None:
 
 @settings(max_examples=cases(60))
 @given(tables())
-def test_noted_transitions_of_random_tables(table: dict[str, Any]) -> None:
+def test_logged_transitions_of_random_tables(table: dict[str, Any]) -> None:
     machine = table_machine(**table)
     search = noting(machine)
     if search.status is Status.DONE:
@@ -73,7 +73,7 @@ def test_noted_transitions_of_random_tables(table: dict[str, Any]) -> None:
 
 
 @pytest.mark.parametrize(("threads", "room"), [(1, 1 << 29), (2, 1 << 29), (2, 1 << 20)])
-def test_noted_transitions_of_many_rounds(monkeypatch: pytest.MonkeyPatch, threads: int, room: int) -> None:
+def test_logged_transitions_of_many_rounds(monkeypatch: pytest.MonkeyPatch, threads: int, room: int) -> None:
     monkeypatch.setattr(edge_log, "MOST_BYTES", room)
     machine = chang_roberts([[3 * i % 11 + 1 for i in range(11)]])
     search = noting(machine, 1 << 30, threads=threads)
@@ -92,7 +92,7 @@ def test_a_skipped_edge_ends_the_log(monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 @pytest.mark.parametrize("model", [Lamport(n=3, spread=3), Paxos(n=3)], ids=lambda one: type(one).__name__)
-def test_searches_of_models_with_counters_note_their_transitions(model: Any) -> None:
+def test_searches_of_models_with_counters_log_their_transitions(model: Any) -> None:
     exploration = explore(Request(model), for_graph=True)  # which owns the code
     search = exploration.search.all_in_memory
     assert search.log is not None
@@ -116,7 +116,7 @@ def test_chang_roberts() -> None:
     assert np.bincount(graph.labels, minlength=22)[:11].sum() == search.taken[0]
 
 
-def test_a_search_that_is_stopped_while_it_makes_room_has_no_graph() -> None:
+def test_a_search_stopped_while_resizing_has_no_graph() -> None:
     """Its states are not all in their buckets, where the ends of steps are looked up."""
     search = MemorySearch(
         SearchProblem(*chang_roberts([[3 * i % 11 + 1 for i in range(11)]]).arguments(), 0, 0, 0), MEMORY

@@ -72,7 +72,7 @@ def test_pairs_of_any_width(monkeypatch: pytest.MonkeyPatch, threads: int) -> No
         assert 4 >= width > 2 and 1 << 8 * width >= rows[left] * rows[right]
 
 
-def test_no_more_rows_than_pairs_can_name(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_no_more_rows_than_pairs_can_address(monkeypatch: pytest.MonkeyPatch) -> None:
     """Neither on the left nor on the right, whichever has more."""
     monkeypatch.setattr(dictionaries, "_PAIR_BYTES", 1)
     for crowded in (0, 1):

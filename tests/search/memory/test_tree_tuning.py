@@ -123,7 +123,7 @@ def test_a_root_that_gets_too_narrow(
 
 @settings(max_examples=cases(100))
 @given(st.lists(st.tuples(st.integers(0, 12), st.integers(0, 12)), min_size=1, max_size=5), st.integers(0, 200))
-def test_roots_in_other_nibbles(bits: list[tuple[int, int]], count: int) -> None:
+def test_roots_are_repacked(bits: list[tuple[int, int]], count: int) -> None:
     """The numbers in roots stay the same, in more bits or fewer, and what lies behind the roots is left alone."""
     random = np.random.Generator(np.random.PCG64(count))
     rows = [random.integers(0, 1 << min(pair), count, np.uint64) for pair in bits]
@@ -209,7 +209,7 @@ def test_states_of_a_word_keep_their_roots(often: None, monkeypatch: pytest.Monk
 
 
 @pytest.mark.parametrize("threads", [1, 2])
-def test_buckets_with_other_numbers(plain: dict[str, Any], monkeypatch: pytest.MonkeyPatch, threads: int) -> None:
+def test_buckets_with_wider_ids(plain: dict[str, Any], monkeypatch: pytest.MonkeyPatch, threads: int) -> None:
     """A shard that gets more states than numbers of the shorter kind would name."""
     monkeypatch.setattr(buckets, "LAYOUTS", ((structs.MANY_SLOTS, 9), (structs.FEW_SLOTS, 28)))
     monkeypatch.setattr(growth, "LEAST_CAPACITY", 1 << 7)
@@ -286,7 +286,7 @@ def test_any_sample_has_a_shape(words: int, seed: int) -> None:
     assert sorted(word for leaf in shape.leaves for word in leaf) == list(range(words))
 
 
-def test_plain_shapes() -> None:
+def test_default_shapes() -> None:
     assert plain_shape(1) == Shape((), (), ())
     assert plain_shape(3) == Shape(((0,), (1, 2)), (), ((0, 32), (1, 32)))
     large = plain_shape(70)
@@ -304,7 +304,7 @@ def test_a_sample_is_made_of_states_that_were_found() -> None:
 
 @pytest.mark.parametrize("values", [1, 2, 3, 50, 4000, 1 << 40])
 @pytest.mark.parametrize("count", [1, 100, 8192, 60_000])
-def test_how_many_values_are_different(values: int, count: int) -> None:
+def test_distinct_values_are_estimated(values: int, count: int) -> None:
     """Within a few percent, and exactly where they are few."""
     random = np.random.Generator(np.random.PCG64(values + count))
     hashes = random.integers(0, 1 << 64, min(values, count), np.uint64)[random.integers(0, min(values, count), count)]

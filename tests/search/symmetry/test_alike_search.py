@@ -31,7 +31,7 @@ def test_a_small_search_is_left_alone(monkeypatch: pytest.MonkeyPatch) -> None:
     assert isinstance(search_of(ChangRoberts(n=5)), MemorySearch)
 
 
-def test_a_long_search_begins_anew(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_long_search_restarts_on_the_quotient(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(alike_search, "LEAST_SECONDS", 100.0)
     monkeypatch.setattr(alike_search, "AFTER", 10_000)
     found, whole = search_of(RaftElection(n=4)), search_of(RaftElection(n=4), may_reduce=False)
@@ -40,7 +40,7 @@ def test_a_long_search_begins_anew(monkeypatch: pytest.MonkeyPatch) -> None:
     assert whole.transitions > 10_000, "the first search had begun"
 
 
-def test_what_takes_too_long_is_asked_again_later(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_slow_detection_is_retried_later(monkeypatch: pytest.MonkeyPatch) -> None:
     asked = []
 
     def is_symmetry(self: Prover, to: tuple[int, ...]) -> bool:
@@ -95,7 +95,7 @@ def at_once(monkeypatch):
 
 
 @pytest.mark.usefixtures("at_once")
-def test_none_and_the_first_value_are_told_apart():
+def test_none_and_the_first_value_are_distinguished():
     found = explore(Request(Broadcast(), memory=256 << 20), may_reduce=True).search
     assert (found.states, found.symmetry.fields.orders) == (1 + 2 * 2**10, 0)
 
@@ -111,7 +111,7 @@ def test_symmetry_that_costs_more_than_it_saves_is_given_up(free, kind, monkeypa
 
 
 @pytest.mark.parametrize("threads", [1, 2])
-def test_rounds_that_are_broken_off_find_the_same(threads, monkeypatch):
+def test_paused_rounds_give_the_same_result(threads, monkeypatch):
     def found():
         run = check("bully", n=3, crashes=1, restarts=1, properties="uniqueness", engine="explorer", threads=threads)
         return run.figures.states, run.figures.transitions, repr(run.verdict("uniqueness").trace)

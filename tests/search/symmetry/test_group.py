@@ -21,21 +21,21 @@ def places(walk: list[Order], nodes: int) -> list[Order]:
 
 
 @pytest.mark.parametrize("count", range(2, 8))
-def test_a_round_leads_through_all_orders_and_back(count: int) -> None:
+def test_plain_changes_cycle_through_all_permutations(count: int) -> None:
     found = places([exchange(count, place, place + 1) for place in round_of_exchanges(count)], count)
     assert found[0] == found[-1]
     assert len(found) == factorial(count) + 1
     assert set(found) == set(permutations(range(count)))
 
 
-def test_not_more_orders_than_can_be_tried() -> None:
+def test_the_group_size_is_limited() -> None:
     group = find_group(16, lambda to: True)
     assert group.classes[:2] == (tuple(range(8)), (8, 9, 10, 11))
     assert 10**5 < group.size <= 10**6
 
 
 @pytest.mark.parametrize("nodes", [3, 5])
-def test_a_ring_is_turned_and_reflected(nodes: int) -> None:
+def test_a_ring_is_rotated_and_reflected(nodes: int) -> None:
     turn, reflection = tuple((k + 1) % nodes for k in range(nodes)), tuple(-k % nodes for k in range(nodes))
     ring = find_group(nodes, lambda to: to in (turn, reflection) and nodes > 3)
     if nodes > 3:
@@ -57,7 +57,7 @@ def test_classes_are_found() -> None:
     assert exchange(3, 0, 2) == (2, 1, 0)
 
 
-def test_every_renaming_is_made_of_moves() -> None:
+def test_every_permutation_decomposes_into_generators() -> None:
     ring = Group(((0,), (1,), (2,)), ((1, 2, 0), (0, 2, 1)))
     classes = Group(((0, 2, 3), (1, 4)))
     assert classes.size == 12

@@ -82,7 +82,7 @@ def test_random_models(part: int, is_spoiled: bool) -> None:
     assert refused or not is_spoiled
 
 
-def test_all_that_an_instance_says_is_compared() -> None:
+def test_all_observables_of_an_instance_are_compared() -> None:
     """Whoever gives instances something more to say has to have it compared, too."""
     compared = {"rule", "guard", "checks", "fault", "updates", "sends", "raises"}
     names = {"label", "arguments", "message_code"}

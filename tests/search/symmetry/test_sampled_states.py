@@ -29,7 +29,7 @@ def test_plain_states_are_renamed() -> None:
                 assert found == renamed(model, state, to), f"seed {seed}, {to}\n{source}"
 
 
-def test_only_what_is_no_symmetry_is_refuted() -> None:
+def test_no_symmetry_is_wrongly_refuted() -> None:
     refuted = 0
     for seed in range(cases(40)):
         made, source, properties = alike_model(seed, seed % 2 == 0)
@@ -45,7 +45,7 @@ def test_only_what_is_no_symmetry_is_refuted() -> None:
     assert refuted > 2
 
 
-def test_no_proof_is_begun_where_identities_differ() -> None:
+def test_no_proof_is_attempted_if_identities_differ() -> None:
     found = explore(Request(ChangRoberts(n=4, identities=(2, 4, 1, 3)), "model", (), 12 << 20, threads=1))
     assert found.search.nearest is not None
     samples = SampledStates(found.native, ChangRoberts.Node, found.search.nearest)

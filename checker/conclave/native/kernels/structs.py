@@ -1,4 +1,4 @@
-"""What Python and the kernels of a search share: its description, with those of its shards and of its tree."""
+"""Structs and constants shared by Python and the search kernels: the search, its shards and its compression tree."""
 
 from __future__ import annotations
 
@@ -7,39 +7,39 @@ from conclave.native.kernels.kernel_language import Bytes, Halves, Longs, Word, 
 
 MOST_SHARDS = 8
 
-# A kind: the rule above, the group in the lowest bits.
+# The kind of a label holds its rule in the upper bits and its sleep-set group in the lowest bits.
 GROUP_BITS = 5
 MOST_GROUPS = 1 << GROUP_BITS
-KIND_BITS = 24  # of a queued successor, below the key that is put there when it is looked up
-TO_CHECK = KIND_BITS - 1  # the bit that is set if what is checked in every state may be other than in the parent
+KIND_BITS = 24  # low bits of a queue entry; the hash key is stored above them during a lookup
+TO_CHECK = KIND_BITS - 1  # set if the step may have changed the value of an invariant
 
-EIGHT = 8  # words that are compared at a time; so many more must be readable behind a state
-BATCH = 48  # states that are expanded together, at most
-LOOK_UPS = 96  # their successors, about
-STOCK = 64  # numbers of rows that a shard takes at a time: the shares of these rows are a line of the cache
+EIGHT = 8  # words compared at once; this many words must be readable past the end of a state
+BATCH = 48  # maximum number of states expanded together
+LOOK_UPS = 96  # approximate number of successors per batch
+STOCK = 64  # row IDs that a shard reserves at once, so that their hash bytes fill a cache line
 
-LINE = 64  # bytes of a line of the cache, and of a bucket
-MANY_SLOTS = 16  # of a bucket, if numbers of 24 bits suffice
-FEW_SLOTS = 14  # with numbers of 28 bits
+LINE = 64  # bytes per cache line, and per bucket
+MANY_SLOTS = 16  # slots per bucket with 24-bit state IDs
+FEW_SLOTS = 14  # slots per bucket with 28-bit state IDs
 
-PER_CHECK = 62  # properties that a check answers for at a time, which are a part
+PER_CHECK = 62  # properties per part; one call of the check function evaluates one part
 
-# Situations in which something is asked of a state.
+# The situation of a state determines which properties are checked in it.
 EVERY_STATE = 0
-AT_REST = 1  # quiescent: no steps but faults
-STUCK = 2  # terminal: no steps, but perhaps messages that may never come
-TO_DECIDE = 3  # none: when all of these are violated, if there are any, the search may end
+AT_REST = 1  # only faults are enabled
+STUCK = 2  # no step is enabled, except deliveries that may never happen
+TO_DECIDE = 3  # not a situation: the search may stop once all properties in this mask are violated
 
 # Phases of a round.
 EXPAND = 0
 ABSORB = 1
 
-# How far a shard is in a round.
+# Progress of a shard in the current round.
 TO_EXPAND = 0
 TO_ABSORB = 1
 ABSORBED = 2
 
-# Why the kernels returned.
+# Return codes of the kernels.
 RUNNING = 0
 PAUSED = 1
 FINISHED = 2
@@ -51,66 +51,66 @@ TO_EXCHANGE = 7
 
 
 class Questions(Struct):
-    """What is asked of states."""
+    """The compiled properties, and the situations in which each is checked."""
 
-    check: int  # address of the check
+    check: int  # address of the check function
     parts: int
-    masks: Words  # by situation and part, a mask of the properties that are asked
+    masks: Words  # by situation and part: the properties to check
 
 
 class Violations(Struct):
-    """What was violated, of a part."""
+    """The violations found so far among the properties of one part."""
 
-    found: Word  # a mask of the properties
-    first: Longs = inside(PER_CHECK)  # the first state that violates each
+    found: Word  # mask of the violated properties
+    first: Longs = inside(PER_CHECK)  # by property: the first violating state
 
 
 class Stock(Struct):
-    """Numbers that a shard may give to new rows of a node."""
+    """Row IDs that a shard has reserved in one dictionary."""
 
     next: int
     end: int
 
 
 class Node(Struct, lines=True):
-    """A dictionary of rows. That of a leaf is its words, that of a pair the numbers of two rows."""
+    """A dictionary of the compression tree. A leaf's rows hold state words; a pair's rows hold two row IDs."""
 
-    number: int  # which node it is
+    number: int  # index in the tree
     rows: int  # address of the rows
-    table: int  # address of the table
-    entries: int  # of the table
-    limit: int  # rows that it may hold before it must grow
-    width: int  # words of a leaf
-    offset: int  # where the row of a leaf stands in a state, in bytes, if its words stand together there
-    salt: int  # address of two random words for each word, in groups of eight: first one of each, then the other
-    left: int  # in a pair: the nodes that it is made of
+    table: int  # address of the hash table
+    entries: int  # size of the hash table
+    limit: int  # maximum number of rows before it must grow
+    width: int  # leaf: words per row
+    offset: int  # leaf: byte offset of its words in a state, if they are contiguous
+    salt: int  # address of two random words per word, in alternating blocks of eight
+    left: int  # pair: indices of its children
     right: int
-    shift: Word  # where its number stands in a root
-    mask: Word  # of its number there
-    members: Word  # a mask of the leaves that a pair is made of
-    scattered: Longs  # by word of a leaf, where it stands in a state, in bytes; 0 if they stand together
-    stride: int  # bytes of a row
-    reach: int  # bytes from the beginning of a row to the last word that is read of it
-    shares: Bytes  # by row of a leaf, the lowest byte of its hash
-    tags: int  # the mask of the tag in an entry of the table
-    split: Word  # in a pair: bits of the right number, which are the lower ones of a row
+    shift: Word  # position of its row ID in a root
+    mask: Word  # mask of that ID
+    members: Word  # pair: mask of the leaves below it
+    scattered: Longs  # leaf: byte offset of each word in a state; null if they are contiguous
+    stride: int  # bytes per row
+    reach: int  # byte offset of the last word that is read from a row
+    shares: Bytes  # leaf: the low byte of each row's hash
+    tags: int  # mask of the tag in a table entry
+    split: Word  # pair: width of the right child's ID, which occupies the low bits of a row
     count: int = on_a_line()  # rows stored
 
 
 class Tree(Struct):
-    """What states are kept as."""
+    """The compression tree: see ``search/memory/kernels_tree.py``."""
 
-    leaves: int  # none if a state is a single word, which is its own root
-    nodes: Structs[Node]  # the leaves, then pairs of nodes that come before them
+    leaves: int  # 0 if a state is a single word, which is its own root
+    nodes: Structs[Node]  # the leaves, then the pairs; children precede their parent
     node_count: int
-    tops: Longs  # the nodes that a root names
+    tops: Longs  # the nodes whose row IDs make up a root
     top_count: int
-    changes: Words  # masks of leaves, by group of eight words and mask of the words in it that change
-    root_nibbles: int  # of each root that is kept: four bits each
+    changes: Words  # by block of eight words and mask of its changed words: the changed leaves
+    root_nibbles: int  # size of a stored root
 
 
 class Move(Struct):
-    """Where the number of a node stands in roots, and where it is to stand."""
+    """Moves a row ID from one bit position of a root to another."""
 
     begin: Word
     mask: Word
@@ -118,142 +118,142 @@ class Move(Struct):
 
 
 class Record(Struct):
-    """A successor; behind it stand the numbers of its nodes."""
+    """A successor being compressed. The row IDs of its tree nodes follow it in memory."""
 
     kind: int
     root: Word
-    share: int  # the sum of the hashes of its words
-    changed: Word  # a mask of the leaves that are not as in the parent
+    share: int  # sum of the hashes of its words, which selects the shard
+    changed: Word  # mask of the leaves that differ from the parent's
 
 
 class Job(Struct):
-    """A node of a successor that is to be looked up."""
+    """A pending dictionary lookup for one tree node of a successor."""
 
-    number: Longs  # where its number is to be written
+    number: Longs  # where to write the row ID
     node: Node
-    content: Word  # the address of the words of a leaf; the children of a pair
+    content: Word  # leaf: address of its words; pair: the IDs of its children
     hashed: Word
-    entry: int  # address of the entry that the look-up has come to; before that, of the record of the successor
+    entry: int  # address of the table entry being probed; initially, of the successor
 
 
 class Queued(Struct):
-    """A successor in a queue to the shard that it belongs to."""
+    """A successor in the queue to the shard that owns it."""
 
     root: Word
-    kind: Word  # and above it, while it is looked up, its key; afterwards the number of the state
+    kind: Word  # during the lookup, the hash key is stored above it; afterwards it holds the state's ID
 
 
 class Scratch(Struct, lines=True):
-    """Memory to expand states in: addresses."""
+    """Addresses of the buffers in which a batch of states is expanded."""
 
-    here: int  # of the states being expanded, ``BATCH`` of them
-    numbers: int  # of the numbers of their nodes
-    out: int  # of their successors
-    labels: Halves  # of these
-    successors: int  # of the records of these
-    parents: Longs  # for each state of a batch, the number of successors up to its last
-    jobs: int  # of the nodes that are to be looked up
-    gathered: int  # of the words of leaves that do not stand together in a state
-    usual: int  # states that a batch had lately
-    stocks: Structs[Stock]  # by node
-    lengths: Longs = inside(MOST_SHARDS)  # entries in the queue to each shard
+    here: int  # the states being expanded
+    numbers: int  # the row IDs of their tree nodes
+    out: int  # the words of their successors
+    labels: Halves  # the labels of the transitions
+    successors: int  # the SuccessorRecord structs
+    parents: Longs  # by state of the batch: the end of its range of successors
+    jobs: int  # the Lookup structs
+    gathered: int  # copies of the leaves whose words are not contiguous
+    usual: int  # size of the previous batch
+    stocks: Structs[Stock]  # by tree node
+    lengths: Longs = inside(MOST_SHARDS)  # length of the queue to each shard
     queues: Longs = inside(MOST_SHARDS)  # address of the queue to each shard
 
 
 class Shard(Scratch, lines=True):
-    """The states that a part of all hashes belongs to."""
+    """One hash partition of the visited set, with its frontier and counters."""
 
     states: int  # states stored
-    expanded: int  # states expanded: always the states before this number
-    level_end: int  # the number after the last state of the level being expanded
+    expanded: int  # states with lower IDs have been expanded
+    level_end: int  # end of the level being expanded
     begin: int  # the first state that this round expands
-    done: int  # how far the shard is in this round
+    done: int  # progress in this round
     error: int  # the state whose expansion failed, or -1
-    violations: Structs[Violations]  # in its states so far, by part
+    violations: Structs[Violations]  # by part
     transitions: int
     terminal: int
     quiescent: int
-    roots: int  # address of the roots, by number of the state, each in the nibbles that the tree says
+    roots: int  # address of the packed roots, by state ID
     buckets: int  # address of the buckets
-    total: int  # number of buckets
-    slots: int  # in a bucket: many, or few with larger numbers
-    capacity: int  # states that the buckets may hold before they must grow
-    soiled: int  # address up to which there may be something in buckets that are not filled yet
-    taken: Longs  # a count for each rule
+    total: int
+    slots: int  # slots per bucket
+    capacity: int  # maximum number of states before the buckets must grow
+    soiled: int  # address up to which buckets may hold stale data
+    taken: Longs  # this and the next two: a count for each rule
     enabled: Longs
     fresh: Longs
-    mark: Longs  # a copy of the counts, made when a level begins
-    is_crowded: int  # whether a dictionary has no room for the successors of the next states
-    now: Longs = inside(2)  # what the clock says: seconds and nanoseconds
-    skips: int  # address, by state, of a mask of the groups whose edges are not followed from there
-    rows: int  # address of the states that are to be sent to other parts, each with its kind
+    mark: Longs  # snapshot of the counters at the start of the level
+    is_crowded: int  # whether a dictionary must grow before the next batch
+    now: Longs = inside(2)  # buffer for the clock: seconds and nanoseconds
+    skips: int  # address of the sleep sets: for each state, a mask of the groups whose edges are skipped
+    rows: int  # address of the states to send to other partitions, each with its kind
     row_count: int
-    log: Words  # the transitions out of its states
-    log_ends: Halves  # by state, where these end
-    log_room: int  # transitions and states that fit; 0 if there is no log
+    log: Words  # the outgoing transitions of its states
+    log_ends: Halves  # by state: the end of its transitions in the log
+    log_room: int  # in transitions and in states; 0 if there is no log
     logged: int  # transitions whose targets are known
 
 
 class Control(Struct, lines=True):
-    """A search."""
+    """The shared state of an in-memory search."""
 
     # The model.
-    step: int  # address of the steps
+    step: int  # address of the step function
     questions: Questions
-    words: int  # of a state
-    fanout: int  # the most successors of a state
+    words: int  # words per state
+    fanout: int  # maximum number of successors of a state
     rules: int
-    kind_of: Halves  # the kind of each label: its rule and its group
-    situation_of: Bytes  # for each rule, the situation of a state with such steps only
-    relevant: int  # address of masks, by word: the bits that decide what is asked in every state
-    checked_words: int  # words up to the last one that has such bits
-    below: Words  # by group, a mask of the groups whose edges need not be followed after one of it
-    skip_bytes: int  # of such a mask, as it is kept for a state: as many as its bits take, none if there are none
+    kind_of: Halves  # by label: its rule and its group
+    situation_of: Bytes  # by rule: the situation of a state in which only this rule is enabled
+    relevant: int  # address of a mask per word: the bits that invariants depend on
+    checked_words: int  # words up to the last one with such bits
+    below: Words  # by group: the groups whose edges can be skipped after one of its steps
+    skip_bytes: int  # bytes per stored sleep set; 0 if all are empty
 
     # The memory.
     tree: Tree
     shards: Structs[Shard]
     shard_count: int  # a power of two
-    levels: Longs  # by level and shard, the first state
-    records: Longs  # of rounds
-    queue: int  # a shard's part in a round ends with so many successors, about
-    least_queue: int  # it is never less
-    most_queue: int  # and never more
-    room: int  # states that there is memory for
-    most_rounds: int  # rounds that there is memory for
+    levels: Longs  # by level and shard: the first state
+    records: Longs  # by round: where its states came from (see ``absorb_into``)
+    queue: int  # approximate number of successors that a shard generates per round
+    least_queue: int
+    most_queue: int
+    room: int  # states that fit in memory
+    most_rounds: int  # rounds that fit in memory
 
-    # Where the states are divided among machines.
-    parts: int  # or 0
-    part: int  # which one this is
-    exchange_after: int  # transitions after which to return for an exchange
-    most_rows: int  # and rows of a shard
-    sent: int  # address of states that were sent last, each with a word that is not 0
-    most_sent: int  # how many there is room for, a power of two
+    # Distributed search.
+    parts: int  # number of partitions, or 0
+    part: int  # index of this partition
+    exchange_after: int  # transition count at which to return for an exchange
+    most_rows: int  # outgoing rows per shard at which to return
+    sent: int  # address of the cache of recently sent states, each followed by a nonzero word
+    most_sent: int  # size of that cache, a power of two
 
     # Progress.
-    threads: int  # at work
+    threads: int  # number of active threads
     phase: int
     reason: int
-    budget: int  # transitions after which to pause
-    decided_after: int  # transitions after which the search may end when all is decided
+    budget: int  # transition count at which to pause
+    decided_after: int  # transition count from which the search may stop once all properties are violated
     depth: int  # the level being expanded
     rounds: int  # rounds completed
-    give_way: int  # address of the function that lets other threads run
+    give_way: int  # address of ``sched_yield``
     clock: int  # address of ``clock_gettime``
     clock_id: int
-    until: int  # nanoseconds of that clock at which to pause even within a round, since steps may be slow; or 0
-    abort: int  # not 0: threads that wait for others are to return
+    until: int  # time in nanoseconds at which to pause even mid-round, since steps may be slow; or 0
+    abort: int  # if nonzero, threads at the barrier return
     arrived: int = on_a_line()  # threads that have arrived at the barrier
     generation: Word = on_a_line()  # barriers passed
-    next_shard: int = on_a_line()  # to be taken by a thread
+    next_shard: int = on_a_line()  # the next shard for a thread to claim
 
 
 class Graph(Struct):
-    """A state graph being built."""
+    """A state graph under construction, in compressed sparse row form."""
 
-    starts: Longs  # by level and shard, the first state; one more level at the end
-    shifts: Longs  # by level and shard, what is added to a state of the shard for its number in the graph
-    offsets: Longs  # by number of the state
+    starts: Longs  # by level and shard: the first state; has one extra level
+    shifts: Longs  # by level and shard: the offset from a shard's state ID to the global number
+    offsets: Longs  # by state
     targets: Halves
     labels: Halves
-    room: int  # transitions that there is room for
+    room: int  # transitions that still fit

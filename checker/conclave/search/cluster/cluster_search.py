@@ -1,7 +1,7 @@
-"""A search on many machines, as it is seen from outside: what its parts tell, put together.
+"""The coordinator of a distributed search, which combines the reports of the partitions.
 
-States are found level by level. A level is over when no part has a state of it left, and what was sent is taken in. So
-no state is found later than on one machine, and nothing that is counted depends on how many parts there are.
+The search is level-synchronous: a level ends when every partition has expanded its states and all sent states have been
+received. Depths and counts therefore do not depend on the number of partitions.
 """
 
 from __future__ import annotations
@@ -21,68 +21,63 @@ from conclave.search.memory.search_problem import SearchProblem
 from conclave.search.search import Status
 
 _SENT_AT_ONCE = 32 << 20
-"""Bytes of states that are put back together."""
 
 
 class PartLost(Exception):
-    """A part of the search is gone, with its machine or its process."""
+    """The process or machine of a worker has failed."""
 
 
 class Crew(Protocol):
-    """Parts at work. All of this may raise ``PartLost``."""
+    """The workers that hold the partitions. Every method may raise ``WorkerLost``."""
 
     size: int
 
     def explore(self, is_next_level: bool) -> None:
-        """Let all parts go on, with what they have found for each other."""
+        """Deliver the states that partitions have found for each other, and let all of them continue."""
 
     def heard(self, seconds: float) -> list[Heard] | None:
-        """What all of them tell after that; None if they do not within so many seconds."""
+        """Return the reports on the last ``explore``, or None if they do not arrive in time."""
 
     def ask(self, name: str, *arguments: Any) -> list[Any]:
-        """What a method of each part gives."""
+        """Call a method of every partition."""
 
     def ask_one(self, part: int, name: str, *arguments: Any) -> Any:
-        """What a method of one part gives."""
+        """Call a method of one partition."""
 
     def close(self) -> None:
-        """End their work."""
+        """Stop the workers."""
 
 
 class ClusterSearch(NotingSearch):
-    """A search as ``MemorySearch`` is.
-
-    decided_after: as for ``MemorySearch``. levels, progress: what to go on from, if there is anything.
-    """
+    """A distributed search. It resumes from ``levels`` and ``progress``, if they are given."""
 
     is_remote = True
 
     def __init__(
         self,
         problem: SearchProblem,
-        crew: Crew,
+        workers: Crew,
         decided_after: int | None = None,
         levels: Sequence[RowFile] = (),
         progress: LevelStart | None = None,
     ) -> None:
         super().__init__(max(problem.always, problem.quiescent, problem.terminal).bit_length())
-        self.crew, self.words = crew, problem.words
-        asked = problem.always | problem.quiescent | problem.terminal if decided_after is not None else 0
-        self._decided, self._decided_after = {k for k in range(asked.bit_length()) if asked >> k & 1}, decided_after
+        self.crew, self.words = workers, problem.words
+        mask = problem.always | problem.quiescent | problem.terminal if decided_after is not None else 0
+        self._decided, self._decided_after = {k for k in range(mask.bit_length()) if mask >> k & 1}, decided_after
         rules = len(problem.situation_of) + 1
         self._before = LevelStart(0, Counts(0, 0, 0, *np.zeros((3, rules), np.int64))) if progress is None else progress
         self._status = Status.RUNNING
         self._heard: list[Heard] = []
         self.level_sizes: dict[int, int] = {}
-        """States of each level that it has begun to expand."""
         self._paths: list[tuple[Words, NDArray[np.uint32]]] = []
         self._is_at_work = self._is_next_level = False
         for level in levels[1:]:
-            crew.ask("leave_level")
+            workers.ask("leave_level")
             for block in _joined(level.blocks()):
-                crew.ask("take_own", block)
-            crew.ask("begin_level")
-        self._listen(crew.ask("tell"))
+                workers.ask("take_own", block)
+            workers.ask("begin_level")
+        self._listen(workers.ask("tell"))
 
     # Progress
 
@@ -91,22 +86,20 @@ class ClusterSearch(NotingSearch):
             if not self._is_at_work:
                 self.crew.explore(self._is_next_level)
                 self._is_at_work = True
-            heard = self.crew.heard(seconds)
-            if heard is not None:
+            reports = self.crew.heard(seconds)
+            if reports is not None:
                 self._is_at_work = False
-                self._listen(heard)
+                self._listen(reports)
         return self._status
 
     def give_up(self) -> None:
-        """There is no room for it."""
         self._status = Status.OUT_OF_MEMORY
 
     def go_over_to(self, step: int, check: int) -> None:
-        """Other code for the same step and check is of no use to other machines."""
+        """Do nothing: local code addresses are meaningless on other machines."""
 
     @property
     def may_save(self) -> bool:
-        """Whether parts can be asked for their states now."""
         return not self._is_at_work and self._status is Status.RUNNING
 
     @property
@@ -115,18 +108,16 @@ class ClusterSearch(NotingSearch):
 
     @property
     def states(self) -> int:
-        return sum(one.states for one in self._heard)
+        return sum(report.states for report in self._heard)
 
     @property
     def transitions(self) -> int:
-        """Steps of all states expanded so far."""
         return self._counts.transitions
 
     @property
     def depth(self) -> int:
-        """The level being expanded: at the end, that of the farthest state."""
         level = self._heard[0].progress.depth
-        return level if any(one.size for one in self._heard) else max(0, level - 1)
+        return level if any(report.size for report in self._heard) else max(0, level - 1)
 
     @property
     def terminal_states(self) -> int:
@@ -134,12 +125,11 @@ class ClusterSearch(NotingSearch):
 
     @property
     def quiescent_states(self) -> int:
-        """States expanded so far that have no step but faults."""
         return self._counts.quiescent
 
     @property
     def frontier(self) -> int:
-        return sum(one.left + one.found for one in self._heard)
+        return sum(report.left + report.found for report in self._heard)
 
     @property
     def taken(self) -> NDArray[np.int64]:
@@ -147,29 +137,27 @@ class ClusterSearch(NotingSearch):
 
     @property
     def enabled(self) -> NDArray[np.int64]:
-        """For each rule, in how many states it was enabled."""
         return self._counts.enabled[:-1]
 
     @property
     def fresh(self) -> NDArray[np.int64]:
-        """For each rule, how many states it was the first to lead to."""
         return self._counts.fresh[:-1]
 
     @property
     def memory(self) -> int:
-        """Bytes in use, on all machines."""
-        return sum(one.memory for one in self._heard)
+        """Bytes in use on all machines."""
+        return sum(report.memory for report in self._heard)
 
-    # Looking back
+    # Counterexamples and checkpoints
 
     def path(self, index: int) -> tuple[Words, NDArray[np.uint32]]:
         return self._paths[index]
 
     def level_blocks(self, level: int) -> Iterator[Words]:
-        """The states of a complete level, some at a time."""
-        for part in range(self.crew.size):
+        """Yield the states of a complete level in blocks."""
+        for partition in range(self.crew.size):
             for shard in range(SHARDS):
-                yield self.crew.ask_one(part, "states_of_level", level, shard)
+                yield self.crew.ask_one(partition, "states_of_level", level, shard)
 
     def remote_records(self) -> list[bytes]:
         try:
@@ -178,29 +166,28 @@ class ClusterSearch(NotingSearch):
             return []
 
     def level_start(self) -> LevelStart:
-        """How far it had come when it began the level that it is expanding."""
+        """Return the progress at the start of the current level."""
         return _together([self._before, *self.crew.ask("level_start")])
 
-    # Inside
+    # Internals
 
-    def _listen(self, heard: list[Heard]) -> None:
-        """Put together what the parts tell."""
-        self._heard = heard
-        if size := sum(one.size for one in heard):
-            self.level_sizes[heard[0].progress.depth] = size
-        now = _together([self._before, *(one.progress for one in heard)])
-        self._counts = now.counts
-        for one, noted in now.violations.items():
-            known = self._violations.get(one)
-            if known is None or noted.level < self.level(known):
-                self._violations[one] = self._number(noted)
-        errors = [one.error for one in heard if one.error is not None]
-        is_level_over = not any(one.left for one in heard)
+    def _listen(self, reports: list[Heard]) -> None:
+        self._heard = reports
+        if size := sum(report.size for report in reports):
+            self.level_sizes[reports[0].progress.depth] = size
+        progress = _together([self._before, *(report.progress for report in reports)])
+        self._counts = progress.counts
+        for prop, state in progress.violations.items():
+            previous = self._violations.get(prop)
+            if previous is None or state.level < self.level(previous):
+                self._violations[prop] = self._number(state)
+        errors = [report.error for report in reports if report.error is not None]
+        is_level_over = not any(report.left for report in reports)
         if errors:
             self._error, self._status = self._number(errors[0]), Status.MODEL_ERROR
-        elif any(one.status is Status.OUT_OF_MEMORY for one in heard):
+        elif any(report.status is Status.OUT_OF_MEMORY for report in reports):
             self._status = Status.OUT_OF_MEMORY
-        elif is_level_over and not any(one.found or one.sent for one in heard):
+        elif is_level_over and not any(report.found or report.sent for report in reports):
             self._status = Status.DONE
         elif (
             self._decided
@@ -211,38 +198,38 @@ class ClusterSearch(NotingSearch):
         self._is_next_level = is_level_over
 
     def _number(self, noted: Noted) -> int:
-        """A number for a state; the way there is found at once, as long as all parts are there."""
+        """Number a state, and reconstruct its path immediately, while all partitions are still alive."""
         states, labels = [np.array(noted.words, np.uint64)], []
         for level in range(noted.level - 1, -1, -1):
-            found = next((one for one in self.crew.ask("parent", states[-1], level) if one is not None), None)
-            if found is None:
+            parent = next((reply for reply in self.crew.ask("parent", states[-1], level) if reply is not None), None)
+            if parent is None:
                 raise RuntimeError("a state has no parent: the steps of the model are not repeatable")
-            states.append(found[0])
-            labels.append(found[1])
+            states.append(parent[0])
+            labels.append(parent[1])
         self._paths.append((np.stack(states[::-1]), np.array(labels[::-1], np.uint32)))
         return super()._number(noted)
 
 
-def _together(all_: Sequence[LevelStart]) -> LevelStart:
-    """What parts have counted, and the violations that are nearest."""
-    counts = [one.counts for one in all_]
-    sums: dict[str, Any] = {name: sum(getattr(one, name) for one in counts) for name in vars(counts[0])}
+def _together(snapshots: Sequence[LevelStart]) -> LevelStart:
+    """Sum the counts of the partitions and keep the shallowest violation of each property."""
+    counts = [snapshot.counts for snapshot in snapshots]
+    sums: dict[str, Any] = {name: sum(getattr(count, name) for count in counts) for name in vars(counts[0])}
     total = Counts(**sums)
     violations: dict[int, Noted] = {}
-    for one in all_:
-        for k, noted in one.violations.items():
-            if k not in violations or noted.level < violations[k].level:
-                violations[k] = noted
-    return LevelStart(max(one.depth for one in all_), total, violations)
+    for snapshot in snapshots:
+        for k, state in snapshot.violations.items():
+            if k not in violations or state.level < violations[k].level:
+                violations[k] = state
+    return LevelStart(max(snapshot.depth for snapshot in snapshots), total, violations)
 
 
 def _joined(blocks: Iterable[Words]) -> Iterator[Words]:
-    """The rows of small blocks in large ones."""
-    waiting: list[Words] = []
+    """Concatenate small blocks of rows into large ones."""
+    pending: list[Words] = []
     for block in blocks:
-        waiting.append(block.copy())
-        if sum(one.nbytes for one in waiting) >= _SENT_AT_ONCE:
-            yield np.concatenate(waiting)
-            waiting = []
-    if waiting:
-        yield np.concatenate(waiting)
+        pending.append(block.copy())
+        if sum(rows.nbytes for rows in pending) >= _SENT_AT_ONCE:
+            yield np.concatenate(pending)
+            pending = []
+    if pending:
+        yield np.concatenate(pending)

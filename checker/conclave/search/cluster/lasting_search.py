@@ -1,7 +1,7 @@
-"""A search on many machines that outlives each of them: its levels are saved now and then.
+"""A distributed search that survives the loss of workers by saving its levels periodically.
 
-Where a part is lost, all begin again with the levels that were saved, in as many parts as there are machines for then.
-Levels are saved where the command runs, as a checkpoint like any other, which one machine alone can take up, too.
+If a worker is lost, the search restarts from the saved levels on the machines that remain. The coordinator stores the
+levels as an ordinary checkpoint, which a single machine can also resume.
 """
 
 from __future__ import annotations
@@ -21,14 +21,15 @@ from conclave.search.memory.search_problem import SearchProblem
 from conclave.search.search import Status
 
 MOST_ATTEMPTS = 4
-"""Where parts are lost so often before anything more could be saved, they would be lost again."""
+"""Restarts without an intervening save after which the search gives up."""
 
 
 class LastingSearch:
-    """A ``LongSearch``.
+    """A ``PersistentSearch`` on a cluster.
 
-    hire: gives parts to work with, none of which has states but initial ones. checkpoint: what to go on from, if there
-    is anything, and to save to. is_kept_for_user: whether it was asked for. every: seconds between two saves, about.
+    start_workers: returns new workers, which hold only the initial states.
+    is_kept_for_user: whether the user requested the checkpoint; otherwise it is removed at the end.
+    every: approximate seconds between saves.
     """
 
     problem = ""
@@ -36,24 +37,21 @@ class LastingSearch:
     def __init__(
         self,
         problem: SearchProblem,
-        hire: Callable[[], Crew],
+        start_workers: Callable[[], Crew],
         checkpoint: Checkpoint,
         is_kept_for_user: bool,
         every: float,
         decided_after: int | None,
     ) -> None:
-        self._subject, self._hire, self._decided_after = problem, hire, decided_after
+        self._subject, self._hire, self._decided_after = problem, start_workers, decided_after
         self._checkpoint, self._is_kept_for_user, self._every = checkpoint, is_kept_for_user, every
         self._levels: list[RowFile] = []
         self._progress: LevelStart | None = None
         self._attempts = 0
         self.notes = checkpoint.notes
-        """What was lost, and what was done to go on from the checkpoint."""
         self._saving_takes = 0.0
         self.held = ExitStack()
-        """What is to be closed at the end."""
         self.unsaved = ""
-        """What the system said when a checkpoint could not be written; the search went on without it."""
         content = checkpoint.content
         if content is not None:
             if content["kind"] != "memory":
@@ -62,16 +60,14 @@ class LastingSearch:
             self._progress = LevelStart.of_dict(content["progress"])
         self.current = self._begun()
         self.resumed = None if content is None else self.current.states
-        """The states that were known from the checkpoint, if the search went on from one."""
 
     def advance(self, seconds: float) -> Status:
-        """Explore for about so many seconds, and say what it came to so far."""
         try:
             status = self.current.advance(seconds)
             if self._checkpoint.is_in_doubt:
                 self._confirm(status)
                 return status
-            wait = max(self._every, 10 * self._saving_takes)  # saving is not to take more than a tenth of the time
+            wait = max(self._every, 10 * self._saving_takes)  # spend at most a tenth of the time on saving
             if self.current.may_save and time.perf_counter() - self._saved_at >= wait:
                 self._save()
             return status
@@ -84,15 +80,14 @@ class LastingSearch:
                 self.notes.append(f"a worker was lost at depth {lost_at}, and the search went on from depth {saved_at}")
             except MemoryError:
                 self.current.give_up()
-            except NoProcessor as late:
-                self.notes.append(f"a worker was lost at depth {lost_at}; {late}")
+            except NoProcessor as error:
+                self.notes.append(f"a worker was lost at depth {lost_at}; {error}")
             return self.current.status
 
     def go_over_to(self, step: int, check: int) -> None:
-        """Other code for the same step and check is of no use to other machines."""
+        """Do nothing: local code addresses are meaningless on other machines."""
 
     def close(self, is_done: bool) -> None:
-        """End it, whatever it came to; is_done: all has been found out, so that nothing is to be kept."""
         with self.held:
             self.current.crew.close()
             if is_done or not self._is_kept_for_user:
@@ -101,32 +96,30 @@ class LastingSearch:
 
     @property
     def directory(self) -> Path:
-        """Where levels are saved."""
         return self._checkpoint.directory
 
     @property
     def is_kept(self) -> bool:
-        """Whether there is a checkpoint to go on from."""
         return self._is_kept_for_user and self._checkpoint.exists
 
-    # Inside
+    # Internals
 
     def _begun(self) -> ClusterSearch:
-        """The search, where it was saved last; ``MemoryError`` where it does not fit, or is lost each time."""
+        """Start a search from the last save. Raises ``MemoryError`` if it does not fit or keeps losing workers."""
         while self._attempts < MOST_ATTEMPTS:
             self._attempts += 1
             self._saved_at = time.perf_counter()
             with suppress(PartLost):
-                crew = self._hire()
+                workers = self._hire()
                 try:
-                    return ClusterSearch(self._subject, crew, self._decided_after, self._levels, self._progress)
+                    return ClusterSearch(self._subject, workers, self._decided_after, self._levels, self._progress)
                 except BaseException:
-                    crew.close()
+                    workers.close()
                     raise
         raise MemoryError(f"workers were killed {MOST_ATTEMPTS} times")
 
     def _confirm(self, status: Status) -> None:
-        """Compare with a checkpoint that is in doubt; raises ``UsageError`` where it is of another model."""
+        """Compare level sizes with an unconfirmed checkpoint. Raises ``UsageError`` if they differ."""
         try:
             self.resumed = self._checkpoint.confirm([*self.current.level_sizes.values()], status is Status.DONE)
         except UsageError:
@@ -134,7 +127,7 @@ class LastingSearch:
             raise
 
     def _save(self) -> None:
-        begun = time.perf_counter()
+        started = time.perf_counter()
         search = self.current
         try:
             progress = search.level_start()
@@ -143,7 +136,7 @@ class LastingSearch:
                 levels.append(self._checkpoint.store.write(search.words, search.level_blocks(level)))
             self._checkpoint.commit_levels(levels, progress.as_dict())
             self._levels, self._progress, self._attempts = levels, progress, 0
-        except OSError as problem:
-            self.unsaved = str(problem)
+        except OSError as error:
+            self.unsaved = str(error)
         self._saved_at = time.perf_counter()
-        self._saving_takes = self._saved_at - begun
+        self._saving_takes = self._saved_at - started

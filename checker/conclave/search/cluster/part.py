@@ -1,4 +1,4 @@
-"""A part of a search: the states that one worker has, expanded until others have to be heard."""
+"""One partition of a distributed search: the states of one worker, expanded between exchanges."""
 
 from __future__ import annotations
 
@@ -19,25 +19,21 @@ from conclave.search.search import Status
 Words = NDArray[np.uint64]
 
 PORTION = 4_000_000
-"""Transitions after which a part is heard at the latest: a second or two."""
+"""Maximum work between two exchanges: one or two seconds."""
 
 MANY = 16
-"""With more parts, portions are larger, since an exchange takes longer."""
+"""With more partitions, an exchange takes longer, so the work between exchanges is scaled up."""
 
 MOST_ROWS = 1 << 17
-"""States that a shard collects for other parts."""
+"""States that a shard buffers for other partitions."""
 
 MOST_SENT = 1 << 18
-"""States that were sent lately are not sent again, if they are among so many."""
+"""Size of the cache of recently sent states, which are not sent again."""
 
 
 @dataclass(frozen=True)
 class Heard:
-    """What a part tells after each portion.
-
-    progress: as it is now. size: states of its level. left: those that it has not expanded. found: states of the next
-    level. sent: states for other parts.
-    """
+    """The state of a partition before an exchange. ``sent`` counts the states found for other partitions."""
 
     status: Status
     progress: LevelStart
@@ -51,22 +47,22 @@ class Heard:
 
 
 class Part(MemorySearch):
-    """One of so many parts of a search. Its level begins, and ends, with that of the others."""
+    """The search of one worker. All partitions start and finish each level together."""
 
     def __init__(
-        self, problem: SearchProblem, part: int, parts: int, memory: int, footprints: Sequence[Footprint]
+        self, problem: SearchProblem, index: int, partitions: int, memory: int, footprints: Sequence[Footprint]
     ) -> None:
-        self._part, self._parts = part, parts
-        self._scale = max(1, parts // MANY)
+        self._part, self._parts = index, partitions
+        self._scale = max(1, partitions // MANY)
         self._rows_at_once = MOST_ROWS * self._scale
         super().__init__(problem, memory, threads=1, footprints=lambda: footprints)
 
     def explore(self, is_next_level: bool, received: Sequence[Words]) -> tuple[Heard, list[Words]]:
-        """Take in what other parts have sent, go on, and say how far it came, with the rows for each part.
+        """Store the received states and explore. Return a report and the outgoing rows for each partition.
 
-        is_next_level: with what was received, all states of the next level are known.
+        is_next_level: whether ``received`` completes the next level.
         """
-        if self._footprints is not None:  # before anything is sent: all parts have to mean the same groups of steps
+        if self._footprints is not None:  # before anything is sent, so that all partitions use the same groups
             self._let_commute(self._footprints())
         try:
             for rows in received:
@@ -83,41 +79,39 @@ class Part(MemorySearch):
         return self.tell(), self._rows()
 
     def parent(self, child: Words, level: int) -> tuple[Words, int] | None:
-        """A state of a level that leads to another one, and the label of the step; None if this part has none."""
+        """Return a predecessor of ``child`` in ``level`` and the label of the step, or None if there is none here."""
         starts, label = self.numbering().starts, np.zeros(1, np.int64)
         for shard in range(SHARDS):
             begin, end = map(int, starts[level : level + 2, shard])
-            found = self.kernels.find_parent(self.control, self.scratch.fields, shard, begin, end, child, label)
-            if found >= 0:
-                return self._read(shard, found), int(label[0])
+            state = self.kernels.find_parent(self.control, self.scratch.fields, shard, begin, end, child, label)
+            if state >= 0:
+                return self._read(shard, state), int(label[0])
         return None
 
-    # What it has found, for others to keep, and to be put back.
+    # Saving and restoring
 
     def level_start(self) -> LevelStart:
-        """How far it had come when it began its level."""
         return progress_of(self)
 
     def states_of_level(self, level: int, shard: int) -> Words:
-        """The states of a shard in a complete level."""
         begin, end = map(int, self.numbering().starts[level : level + 2, shard])
-        found = np.empty((end - begin, self.words), np.uint64)
-        wanted = np.arange(begin, end, dtype=np.int64)
-        self.kernels.read_states(self.control, self.scratch.fields, shard, wanted, len(wanted), found)
-        return found
+        states = np.empty((end - begin, self.words), np.uint64)
+        ids = np.arange(begin, end, dtype=np.int64)
+        self.kernels.read_states(self.control, self.scratch.fields, shard, ids, len(ids), states)
+        return states
 
     def take_own(self, states: Words) -> None:
-        """Store those states of the next level that belong to this part; ``MemoryError`` where they do not fit."""
+        """Store those states of the next level that this partition owns. Raises ``MemoryError``."""
         self._store(self._own(states))
 
-    # Inside
+    # Internals
 
     def _describe(self, step: int) -> None:
         super()._describe(step)
         self.control.set(parts=self._parts, part=self._part, most_rows=self._rows_at_once)
         width = self.words + 1
-        room = self._rows_at_once + MOST_QUEUE + self.fanout + structs.LOOK_UPS
-        self._outgoing = [reserve(room * width, np.uint64, huge=False) for _ in self.shards]
+        capacity = self._rows_at_once + MOST_QUEUE + self.fanout + structs.LOOK_UPS
+        self._outgoing = [reserve(capacity * width, np.uint64, huge=False) for _ in self.shards]
         for shard, rows in zip(self.shards, self._outgoing, strict=True):
             shard.fields.set(rows=rows)
         self._sent: Words = reserve(MOST_SENT * width, np.uint64)
@@ -127,11 +121,11 @@ class Part(MemorySearch):
         super()._seed(self._own(initial))
 
     def _own(self, states: Words) -> Words:
-        own = states.copy()
-        return own[: self.kernels.keep_own(self.control, own, len(own))]
+        owned = states.copy()
+        return owned[: self.kernels.keep_own(self.control, owned, len(owned))]
 
     def _rows(self) -> list[Words]:
-        """The states that were found for each part, with their kinds."""
+        """Return the states found for each partition, with their kinds."""
         ends = np.zeros(self._parts + 1, np.int64)
         self.kernels.rows_by_part(self.control, ends, 0)
         rows = np.empty((int(ends[-1]), self.words + 1), np.uint64)
@@ -140,8 +134,7 @@ class Part(MemorySearch):
         return np.split(rows, ends[: self._parts - 1])
 
     def tell(self) -> Heard:
-        """How far it is."""
-        violations = {one: self._noted(number) for one, number in enumerate(self.first_violation) if number >= 0}
+        violations = {prop: self._noted(number) for prop, number in enumerate(self.first_violation) if number >= 0}
         counts = Counts(
             self.transitions,
             self.terminal_states,
@@ -152,12 +145,12 @@ class Part(MemorySearch):
             ),
         )
         error = self.error_state
-        expanding = self.numbering().starts[self.depth : self.depth + 2]
+        bounds = self.numbering().starts[self.depth : self.depth + 2]
         return Heard(
             self.status,
             LevelStart(self.depth, counts, violations),
             self.states,
-            int((expanding[1] - expanding[0]).sum()),
+            int((bounds[1] - bounds[0]).sum()),
             sum(shard.fields.level_end - shard.fields.expanded for shard in self.shards),
             sum(shard.states - shard.fields.level_end for shard in self.shards),
             sum(shard.fields.row_count for shard in self.shards),

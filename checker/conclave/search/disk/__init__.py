@@ -1,1 +1,4 @@
-"""The search that goes on from disk where memory ends, and that can be taken up again after it was killed."""
+"""External-memory BFS with delayed duplicate detection, and checkpoints.
+
+Start with ``disk_search.py``. ``files.py`` is the file format, and ``checkpoint.py`` makes a set of files resumable.
+"""

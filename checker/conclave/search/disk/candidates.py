@@ -1,4 +1,4 @@
-"""The table that successors are collected in: exact, in the order of their rows when it is emptied."""
+"""The exact hash table that collects the successors of a level and returns them sorted."""
 
 from __future__ import annotations
 
@@ -10,7 +10,6 @@ from conclave.search.disk.kernels_disk import Disk
 from conclave.search.memory.memory import reserve
 
 _FILL = 0.7
-"""The part of the places that may be taken."""
 
 _GROWTH = 3
 _LEAST_GROWTH = 1.5
@@ -18,8 +17,10 @@ _MOST_PLACES = (1 << 32) - 1
 
 
 class Candidates:
-    """fields: the description that kernels read. words: of a state. batch: the most states put in at once.
-    limit: bytes; it is exceeded only where not even a few batches fit."""
+    """An order-preserving hash table of ``words``-word states, which are inserted up to ``batch`` at a time.
+
+    It exceeds ``limit`` bytes only if not even a few batches fit.
+    """
 
     def __init__(self, kernels: Kernels, fields: Disk, words: int, batch: int, limit: int) -> None:
         self._kernels, self._fields = kernels, fields
@@ -29,16 +30,14 @@ class Candidates:
 
     @property
     def memory(self) -> int:
-        """Bytes in use."""
         return self._table.nbytes
 
     @property
     def count(self) -> int:
-        """States in the table."""
         return self._fields.count
 
     def begin(self, expected: int) -> None:
-        """An empty table with room for about so many states, in the memory of the last one if that is as large."""
+        """Start an empty table for about ``expected`` states, reusing the memory if the size is unchanged."""
         count = max(self._least, min(int(expected / _FILL), self._places_within(self.limit)))
         if count == self._fields.places:
             self._kernels.clear_table(self._fields)
@@ -47,26 +46,25 @@ class Candidates:
             self._allot(count)
 
     def free(self) -> None:
-        """Give the memory back, and the states up."""
         self._table = np.zeros((0, self._width), np.uint64)
         self._fields.count = self._fields.rows = self._fields.places = 0
         self._fields.limit = -1
 
     def grow(self) -> bool:
-        """A larger table with the same states; false if the memory does not allow it while the old one is there."""
-        now = self._fields.places
-        wanted = min(_GROWTH * now, self._places_within(self.limit - self._table.nbytes))
-        if wanted < _LEAST_GROWTH * now:
+        """Rehash into a larger table. Return False if both tables do not fit in memory at once."""
+        size = self._fields.places
+        new_size = min(_GROWTH * size, self._places_within(self.limit - self._table.nbytes))
+        if new_size < _LEAST_GROWTH * size:
             return False
         old, fields = self._table, self._fields.copy()
-        self._allot(wanted)
+        self._allot(new_size)
         if self._kernels.collect_rows(self._fields, old, len(old)) < len(old):
             self._table, self._fields.memory[:] = old, fields.memory
             return False
         return True
 
     def rows(self) -> Words:
-        """All states with their tags, in order. The table must not be used any more, but begun anew."""
+        """Sort the tagged states in place. The table must be reset before it is used again."""
         return self._table[: self._kernels.sort_table(self._fields)]
 
     def _places_within(self, size: int) -> int:
@@ -74,7 +72,7 @@ class Candidates:
 
     @property
     def _tail(self) -> int:
-        """Rows behind the last place; with them an empty table has room for a batch, whatever it is."""
+        """Rows after the last slot, which guarantee that any batch fits in an empty table."""
         return self._batch + 1
 
     def _allot(self, count: int) -> None:

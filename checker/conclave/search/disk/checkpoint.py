@@ -1,9 +1,8 @@
-"""A directory that a search can be taken up again from, whenever the process that wrote it was killed.
+"""A directory from which a search can resume, no matter when its process was killed.
 
-A manifest names the files that belong to the checkpoint, with their digests, and what was searched. It is written to
-another name and renamed when all files that it names are on the disk, so that there is always the last complete one.
-Files that no manifest names are left over from a process that was killed; they are removed. What is not of a checkpoint
-is never touched, and a directory that holds anything of the kind is not made one.
+A manifest identifies the search and lists its files with their digests. It is replaced atomically once those files are
+synced, so the last complete checkpoint always exists. State files that no manifest lists are leftovers and are removed.
+Unrelated files are never touched, and a directory that contains any cannot become a checkpoint.
 """
 
 from __future__ import annotations
@@ -20,27 +19,25 @@ from conclave.base.errors import UsageError
 from conclave.search.disk.files import SUFFIX, RowFile, Store, verified
 
 FORMAT = 3
-"""Of the manifests that are written."""
 _READ = (2, FORMAT)
-"""The formats that are read. Format 2 does not say which text and which layout of states it is of."""
+"""Format 2 records neither the model's source nor the state layout."""
 
 _MANIFEST = "manifest.json"
 _NEXT = _MANIFEST + ".new"
 _BEGINNING = b'{"digest": "'
-"""Of a manifest."""
 _LOCK = "search.conclave-lock"
 _MADE = "the directory was made for this checkpoint\n"
-"""Stands in the lock where that is so."""
+"""Written to the lock file if Conclave created the directory."""
 _COPYING = 0.05
-"""Seconds within which no search writes all files of a checkpoint."""
+"""If all files were written within this time, they are a copy: no search is that fast."""
 _CHANGED = "of the model as it was: its source, or Conclave, has changed since"
 
 Identity = dict[str, Any]
-"""What is searched, for people and for comparing: see ``search/adoption.py``."""
+"""Describes and identifies a search: see ``search/checkpoint_upgrade.py``."""
 
 
 def identity_in(directory: Path) -> Identity:
-    """What the checkpoint in a directory is of; empty if there is none that can be read."""
+    """Return the identity of the checkpoint in ``directory``; empty if there is no readable one."""
     try:
         return dict(json.loads(json.loads((directory / _MANIFEST).read_text())["body"])["identity"])
     except (OSError, ValueError, LookupError, TypeError):
@@ -48,10 +45,10 @@ def identity_in(directory: Path) -> Identity:
 
 
 class Checkpoint:
-    """A checkpoint, which may not have been written yet. identity: what it has to be a checkpoint of.
+    """The checkpoint of the search ``identity``, which may not have been written yet.
 
-    Raises ``UsageError`` where the directory cannot be used, is being used by another process, or holds other things, a
-    checkpoint of something else or one that is damaged.
+    Raises ``UsageError`` if the directory is unusable or locked, or holds unrelated files, a damaged checkpoint or the
+    checkpoint of another search.
     """
 
     def __init__(self, directory: Path, identity: Identity) -> None:
@@ -61,8 +58,8 @@ class Checkpoint:
             directory.mkdir(parents=True, exist_ok=True)
             _demand_own(directory)
             self._lock = (directory / _LOCK).open("a+")
-        except OSError as problem:
-            raise UsageError(f"--checkpoint {directory} cannot be used: {problem}") from None
+        except OSError as error:
+            raise UsageError(f"--checkpoint {directory} cannot be used: {error}") from None
         try:
             fcntl.flock(self._lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
         except OSError:
@@ -73,11 +70,11 @@ class Checkpoint:
             self._lock.flush()
         self.store = Store(directory, durable=True)
         self.notes: list[str] = []
-        """What was done to go on from it, for people."""
+        """Messages for the user about how the search was resumed."""
         self._unconfirmed: list[int] = []
         try:
             self.content = self._read()
-            self.files = {about["name"]: verified(directory, about) for about in (self.content or {}).get("files", [])}
+            self.files = {entry["name"]: verified(directory, entry) for entry in (self.content or {}).get("files", [])}
         except BaseException:
             self._lock.close()
             raise
@@ -86,7 +83,7 @@ class Checkpoint:
             self.store.take(file)
 
     def commit(self, content: dict[str, Any], files: Sequence[RowFile]) -> None:
-        """Make this the checkpoint; its files are complete. ``OSError`` where that is not possible."""
+        """Atomically replace the manifest. All ``files`` must be complete. Raises ``OSError``."""
         body = {"identity": self._identity, **content, "files": [file.as_dict() for file in files]}
         text = json.dumps(body, sort_keys=True)
         path = self.directory / _NEXT
@@ -99,38 +96,37 @@ class Checkpoint:
         self.store.sweep()
 
     def commit_levels(self, levels: Sequence[RowFile], progress: dict[str, Any]) -> None:
-        """The same for a search in memory: its complete levels, and how far it had come then."""
+        """Commit the complete levels of an in-memory search."""
         names = [level.path.name for level in levels]
         self.commit({"kind": "memory", "levels": names, "progress": progress}, levels)
 
     @property
     def exists(self) -> bool:
-        """Whether there is anything to go on from."""
         return (self.directory / _MANIFEST).exists()
 
     @property
     def begun_at(self) -> float | None:
-        """When its search began; None if the times of its files are not those of a search, as in a copy."""
+        """The time at which the search started; None if the file times are implausible, as in a copy."""
         paths = [self.directory / name for name in (_LOCK, *sorted(self.files), _MANIFEST)]
         times = [path.stat().st_mtime for path in paths]
         return times[0] if times == sorted(times) and times[-1] - times[0] > _COPYING else None
 
     def doubt(self, sizes: Sequence[int]) -> None:
-        """Let the search begin anew, and keep this checkpoint until it has found levels of these sizes again."""
+        """Restart the search, and keep this checkpoint until the search has reproduced these level sizes."""
         self.content, self._unconfirmed = None, list(sizes)
 
     @property
     def is_in_doubt(self) -> bool:
-        """Whether it may be of another model; then it is neither replaced nor removed."""
+        """Whether it may belong to another model, in which case it is neither replaced nor removed."""
         return bool(self._unconfirmed)
 
-    def confirm(self, sizes: Sequence[int], are_all: bool) -> int | None:
-        """Compare a checkpoint in doubt with the sizes of the levels found so far; its states, if that ends the doubt.
+    def confirm(self, sizes: Sequence[int], is_complete: bool) -> int | None:
+        """Compare an unconfirmed checkpoint with the level sizes found so far.
 
-        Raises ``UsageError`` where they differ.
+        Return its number of states once all its levels match. Raises ``UsageError`` on a mismatch.
         """
         expected = self._unconfirmed
-        if list(sizes[: len(expected)]) != (expected if are_all else expected[: len(sizes)]):
+        if list(sizes[: len(expected)]) != (expected if is_complete else expected[: len(sizes)]):
             raise self._refusal(_CHANGED)
         if len(sizes) < len(expected):
             return None
@@ -141,20 +137,20 @@ class Checkpoint:
         return sum(expected)
 
     def remove(self) -> None:
-        """Remove it, and the directory if it was made for it and is empty: what it was for has been achieved."""
+        """Delete the checkpoint, and also its directory if Conclave created it and it is empty."""
         if self.is_in_doubt:
             return
         self._lock.seek(0)
-        was_made = _MADE in self._lock.read()
+        was_created = _MADE in self._lock.read()
         for name in (_MANIFEST, _NEXT):
             (self.directory / name).unlink(missing_ok=True)
         self._remove_all_but(())
         (self.directory / _LOCK).unlink(missing_ok=True)
-        if was_made and not any(self.directory.iterdir()):
+        if was_created and not any(self.directory.iterdir()):
             self.directory.rmdir()
 
     def close(self) -> None:
-        """Let other processes use it."""
+        """Release the lock."""
         if self.is_in_doubt and not self._lock.closed:
             self._remove_all_but(self.files)
         self._lock.close()
@@ -165,7 +161,6 @@ class Checkpoint:
                 path.unlink()
 
     def _read(self) -> dict[str, Any] | None:
-        """The content of the manifest, if there is one."""
         path = self.directory / _MANIFEST
         damaged = f"the checkpoint in {self.directory} is damaged: {_MANIFEST} is not as it was written"
         try:
@@ -181,40 +176,40 @@ class Checkpoint:
         self._compare(body["identity"])
         return body
 
-    def _compare(self, found: Identity) -> None:
-        """Raise ``UsageError`` for what is surely of another search."""
-        own = self._identity
-        if found.get("format") not in _READ:
+    def _compare(self, stored: Identity) -> None:
+        """Raise ``UsageError`` if the checkpoint certainly belongs to another search."""
+        current = self._identity
+        if stored.get("format") not in _READ:
             raise self._refusal("of another version of Conclave")
-        for key, what, between in (("title", "of", " "), ("properties", "for the properties", ", ")):
-            if sorted(found.get(key, "").split(between)) != sorted(own.get(key, "").split(between)):
-                raise self._refusal(f"{what} {found.get(key)}, not {own.get(key)}")
-        is_comparable = all(found.get(key) == own.get(key) for key in ("conclave", "properties"))
-        if is_comparable and found.get("problem") != own.get("problem"):
+        for key, prefix, separator in (("title", "of", " "), ("properties", "for the properties", ", ")):
+            if sorted(stored.get(key, "").split(separator)) != sorted(current.get(key, "").split(separator)):
+                raise self._refusal(f"{prefix} {stored.get(key)}, not {current.get(key)}")
+        is_comparable = all(stored.get(key) == current.get(key) for key in ("conclave", "properties"))
+        if is_comparable and stored.get("problem") != current.get("problem"):
             raise self._refusal(_CHANGED)
 
-    def _refusal(self, what: str) -> UsageError:
+    def _refusal(self, description: str) -> UsageError:
         remedy = "give another directory, or remove this one to begin anew"
-        return UsageError(f"the checkpoint in {self.directory} is {what}; {remedy}")
+        return UsageError(f"the checkpoint in {self.directory} is {description}; {remedy}")
 
 
 def _demand_own(directory: Path) -> None:
-    """Raise ``UsageError`` for a directory that is no checkpoint and holds anything that is not of one."""
+    """Raise ``UsageError`` if ``directory`` is not a checkpoint and contains unrelated files."""
     paths = list(directory.iterdir())
     if any(path.suffix == SUFFIX or (path.name == _MANIFEST and _begins_as_manifest(path)) for path in paths):
         return
-    others = [
+    foreign = [
         path.name for path in paths if path.name != _LOCK and not (path.name == _NEXT and _begins_as_manifest(path))
     ]
-    if others:
+    if foreign:
         raise UsageError(
-            f"--checkpoint {directory}: there are other things in it ({min(others)}): name a directory that is new, "
+            f"--checkpoint {directory}: there are other things in it ({min(foreign)}): name a directory that is new, "
             f"such as {directory / 'checkpoint'}"
         )
 
 
 def _begins_as_manifest(path: Path) -> bool:
-    """Whether a file is a manifest, or as much of one as was written before a kill."""
+    """Return whether a file starts like a manifest, which a kill may have truncated."""
     if not path.is_file():
         return False
     with path.open("rb") as file:

@@ -1,10 +1,10 @@
-"""The search from disk: states as sorted rows of words, a table that collects successors, and merging.
+"""Kernels of the external-memory search: collecting successors, sorting and merging rows of words.
 
-In files and in the table a state is *scrambled*: its first word is replaced by a mixture of all, one to one, so that
-first words are spread evenly. Rows are in the order of their words, as unsigned numbers. A row of the table, and of
-what is collected there, has one word more: its *tag*. The lower half is 1 more than the rule that led there first, or 0
-for none. The upper half is the mask of the groups whose edges need not be followed from the state, by all of the steps
-that led there: see ``commuting``.
+In files and in the table, a state is *scrambled*: its first word is replaced by an invertible hash of all its words, so
+that first words are uniformly distributed. Rows are ordered lexicographically, as unsigned words. A row of the table or
+of a spilled file has one extra word, its *tag*. The low half of the tag is 1 + the rule that first reached the state,
+or 0 in an empty row. The high half is the sleep set, the union over all steps that reached the state: see
+``sleep_sets.py``.
 """
 
 from __future__ import annotations
@@ -19,65 +19,66 @@ from conclave.search.memory.kernels_parts import copy_words
 
 
 class Disk(Struct):
-    """A search from disk."""
+    """The state of an external-memory search."""
 
     # The model.
     step: int
     questions: Questions
     words: int
-    situation_of: Bytes  # for each rule, the situation of a state with such steps only
-    kind_of: Halves  # the kind of each label: its rule and its group
-    below: Words  # by group, a mask of the groups whose edges need not be followed after one of it
+    situation_of: Bytes  # by rule: the situation of a state in which only this rule is enabled
+    kind_of: Halves  # by label: its rule and its group
+    below: Words  # by group: the groups whose edges can be skipped after one of its steps
 
     # The table.
     table: int  # address of the rows
-    places: int  # places where a row may belong, less than 2 to the power of 32
-    rows: int  # rows that there is memory for: more, so that the last ones find room too
+    places: int  # number of home positions, below 2**32
+    rows: int  # allocated rows, including an overflow area at the end
     count: int
-    limit: int  # with more rows, no batch is begun
+    limit: int  # no batch is started once count exceeds it
 
-    # Memory to work in.
-    here: int  # address of a state, and of a row
+    # Buffers.
+    here: int  # address of a buffer for one state or row
     out: int  # address of the successors of a batch
-    labels: Halves  # of these
-    made: Longs  # for each state of a batch, the number of successors up to its last
-    kinds: Halves  # of the steps of a batch that are followed
+    labels: Halves  # the labels of their transitions
+    made: Longs  # by state of the batch: the end of its range of labels
+    kinds: Halves  # the kinds of the edges that are not skipped
 
-    # What was found.
+    # Results.
     transitions: int
     terminal: int
     quiescent: int
-    taken: Longs  # a count for each rule
+    taken: Longs  # this and the next two: a count for each rule
     enabled: Longs
     fresh: Longs
-    violations: Structs[Violations]  # so far, by part, with states as numbers in what was given to the kernel
-    error: int  # the state whose expansion failed, in the same way, or -1
+    violations: Structs[Violations]  # by part; states are identified by their index in the kernel's input
+    error: int  # index of the state whose expansion failed, or -1
 
 
-BATCH = 64  # successors that are made before they are collected, about, and the most states that they come from
+BATCH = 64  # approximate number of successors per batch, and maximum number of states
 
-STRIDE = 8  # rows that are passed at once where all of them are less than what is looked for
+STRIDE = 8  # rows skipped at once while scanning for a word
 
 _LOW = 0xFFFFFFFF
 _ODD = 0x9E3779B97F4A7C15
 _FIRST_FACTOR = 0xBF58476D1CE4E5B9
 _SECOND_FACTOR = 0x94D049BB133111EB
-_FIRST_INVERSE = 0x96DE1B173F119089  # times the factor 1, modulo 2 to the power of 64
+_FIRST_INVERSE = 0x96DE1B173F119089  # multiplicative inverses modulo 2**64
 _SECOND_INVERSE = 0x319642B2D24D8EC3
 
 
 @inline
 def hash_of_rest(state: int, words: int) -> Word:
-    """A hash of all words of a state but the first."""
+    """Hash all words of a state except the first."""
     rest = Word(0)
     for k in range(1, words):
-        rest += fold(load(state + 8 * k) ^ Word(k) * _ODD, _SECOND_FACTOR)  # none waits for another
+        # the terms are independent, so they pipeline
+        rest += fold(load(state + 8 * k) ^ Word(k) * _ODD, _SECOND_FACTOR)
     return rest
 
 
 @inline
 def scramble(state: int, words: int) -> None:
-    """Scramble the state at an address."""
+    """Scramble a state in place."""
     word = load(state) + hash_of_rest(state, words)
     word = (word ^ word >> 32) * _FIRST_FACTOR
     word = (word ^ word >> 29) * _SECOND_FACTOR
@@ -86,7 +87,7 @@ def scramble(state: int, words: int) -> None:
 
 @inline
 def unscramble(state: int, words: int, target: int) -> None:
-    """Write to an address what a scrambled state was."""
+    """Write the original words of a scrambled state to ``target``."""
     word = load(state)
     word = (word ^ word >> 32) * _SECOND_INVERSE
     word = (word ^ word >> 29 ^ word >> 58) * _FIRST_INVERSE
@@ -96,11 +97,11 @@ def unscramble(state: int, words: int, target: int) -> None:
 
 
 @inline
-def is_less(one: int, other: int, words: int) -> bool:
-    """Whether a row comes before another one, by so many words."""
+def is_less(a: int, b: int, words: int) -> bool:
+    """Compare the first ``words`` words of two rows lexicographically."""
     for k in range(words):
-        if load(one + 8 * k) != load(other + 8 * k):
-            return load(one + 8 * k) < load(other + 8 * k)
+        if load(a + 8 * k) != load(b + 8 * k):
+            return load(a + 8 * k) < load(b + 8 * k)
     return False
 
 
@@ -109,14 +110,14 @@ def is_less(one: int, other: int, words: int) -> bool:
 
 @inline
 def row_for(disk: Disk, state: int, size: int) -> int:
-    """The address of the row where the search for a state begins; rows in order have places in order."""
-    place = ((load(state) >> 32) * Word(disk.places)) >> 32
-    return disk.table + size * int(place)
+    """Return the address at which probing for a state starts. It is monotonic in the state's first word."""
+    slot = ((load(state) >> 32) * Word(disk.places)) >> 32
+    return disk.table + size * int(slot)
 
 
 @kernel
 def collect(disk: Disk, state: int, tag: Word) -> bool:
-    """Put a scrambled state into the table, or its mask to that of the same state; false where there is no place."""
+    """Insert a scrambled state, or merge its sleep set if it is present. Return False if the table is full."""
     words = disk.words
     size = 8 * words + 8
     row = row_for(disk, state, size)
@@ -136,13 +137,12 @@ def collect(disk: Disk, state: int, tag: Word) -> bool:
 
 @inline
 def add_mask(address: int, tag: Word) -> None:
-    """Add the mask of a tag to that of the tag at an address."""
     store(address, load(address) | tag >> 32 << 32)
 
 
 @export
 def collect_rows(disk: Disk, rows: int, count: int) -> int:
-    """Put the rows of an old table that are taken into a new one; how many were looked at, all if there is room."""
+    """Rehash the occupied rows of an old table. Return ``count``, or the index of the first row that did not fit."""
     words = disk.words
     size = 8 * words + 8
     for i in range(count):
@@ -154,20 +154,19 @@ def collect_rows(disk: Disk, rows: int, count: int) -> int:
 
 @export
 def collect_states(disk: Disk, states: int, count: int, tag: int) -> int:
-    """Scramble states and put them into the table, as long as there is room; how many were put there."""
+    """Scramble and insert states while they fit, and return how many were inserted."""
     words = disk.words
-    here = disk.here
+    buffer = disk.here
     for i in range(count):
-        copy_words(states + 8 * words * i, here, words)
-        scramble(here, words)
-        if disk.count > disk.limit or not collect(disk, here, Word(tag)):
+        copy_words(states + 8 * words * i, buffer, words)
+        scramble(buffer, words)
+        if disk.count > disk.limit or not collect(disk, buffer, Word(tag)):
             return i
     return count
 
 
 @export
 def clear_table(disk: Disk) -> int:
-    """Empty the table, whether or not it was sorted."""
     words = disk.words
     table = disk.table
     size = 8 * words + 8
@@ -179,20 +178,20 @@ def clear_table(disk: Disk) -> int:
 
 @export
 def sort_table(disk: Disk) -> int:
-    """Move the rows of the table to its front, in order; how many they are. The table is not to be used any more."""
+    """Compact and sort the table in place, and return its number of rows. It must be cleared before reuse."""
     words = disk.words
     size = 8 * words + 8
     table = disk.table
-    here = disk.here
+    buffer = disk.here
     slot = table
     for row in range(table, table + size * disk.rows, size):
         if load(row + 8 * words) != 0:
-            copy_words(row, here, words + 1)
+            copy_words(row, buffer, words + 1)
             target = slot
-            while target > table and is_less(here, target - size, words):  # rows go astray by a few places only
+            while target > table and is_less(buffer, target - size, words):  # insertion sort: rows are nearly in order
                 copy_words(target - size, target, words + 1)
                 target -= size
-            copy_words(here, target, words + 1)
+            copy_words(buffer, target, words + 1)
             slot += size
     return disk.count
 
@@ -202,12 +201,12 @@ def sort_table(disk: Disk) -> int:
 
 @export
 def expand_states(disk: Disk, states: int, skips: int, begin: int, end: int) -> int:
-    """Expand scrambled states at an address, as long as the table has room; the first one that was not expanded.
+    """Expand scrambled states while the table has capacity, and return the index of the first unexpanded one.
 
-    skips: address, for each state, of a word, the mask of the groups whose edges are not followed; or 0.
+    skips: address of one sleep set per state, or 0.
     """
     words = disk.words
-    here = disk.here
+    current = disk.here
     out = disk.out
     labels = disk.labels
     kind_of = disk.kind_of
@@ -217,31 +216,33 @@ def expand_states(disk: Disk, states: int, skips: int, begin: int, end: int) -> 
     while begin < end:
         if disk.count > disk.limit:
             return begin
-        made = 0
+        generated = 0
         followed = 0
         count = 0
         failed = False
-        while begin + count < end and made < BATCH and count < BATCH:
-            unscramble(states + size * (begin + count), words, here)
+        while begin + count < end and generated < BATCH and count < BATCH:
+            unscramble(states + size * (begin + count), words, current)
             if skips != 0:
                 skip = load(skips + 8 * (begin + count))
-            got = call_step(disk.step, here, out + size * followed, int(labels) + 4 * made, skip, int(kind_of))
-            if got < 0:
+            result = call_step(
+                disk.step, current, out + size * followed, int(labels) + 4 * generated, skip, int(kind_of)
+            )
+            if result < 0:
                 failed = True
                 break
-            for i in range(made, made + (got & _LOW)):
+            for i in range(generated, generated + (result & _LOW)):
                 kind = kind_of[labels[i]]
                 kinds[followed] = kind
-                followed += int(~(skip >> Word(kind & (MOST_GROUPS - 1))) & 1)  # no branch: nobody could foresee it
-            made += got & _LOW
-            disk.made[count] = made
+                followed += int(~(skip >> Word(kind & (MOST_GROUPS - 1))) & 1)  # branchless, since it is unpredictable
+            generated += result & _LOW
+            disk.made[count] = generated
             count += 1
         for i in range(followed):
             scramble(out + size * i, words)
             prefetch(row_for(disk, out + size * i, size + 8))
         for i in range(followed):
             if not collect(disk, out + size * i, tag_after(disk, kinds[i])):
-                return begin  # none of the batch was counted: the same again when the table is empty
+                return begin  # nothing was counted, so the batch is repeated after a spill
         count_steps_from(disk, states, begin, count)
         begin += count
         if failed:
@@ -252,34 +253,34 @@ def expand_states(disk: Disk, states: int, skips: int, begin: int, end: int) -> 
 
 @inline
 def tag_after(disk: Disk, kind: int) -> Word:
-    """The tag of a state that a step of a kind leads to."""
+    """Return the tag of a state reached by a step of ``kind``."""
     return disk.below[kind & (MOST_GROUPS - 1)] << 32 | Word((kind >> GROUP_BITS) + 1)
 
 
 @inline
 def count_steps_from(disk: Disk, states: int, begin: int, count: int) -> None:
-    """Count the steps of the states of a batch."""
-    seen = 0
+    """Update the statistics for a batch, and check its quiescent states."""
+    edge = 0
     for k in range(count):
         end = disk.made[k]
         situation = STUCK
         last = -1
-        while seen < end:
-            rule = disk.kind_of[disk.labels[seen]] >> GROUP_BITS
+        while edge < end:
+            rule = disk.kind_of[disk.labels[edge]] >> GROUP_BITS
             disk.taken[rule] += 1
-            if rule != last:  # labels ascend, so that those of a rule stand together
+            if rule != last:  # labels ascend, so those of a rule are adjacent
                 disk.enabled[rule] += 1
                 situation = min(situation, int(disk.situation_of[rule]))
                 last = rule
-            seen += 1
+            edge += 1
         if situation != EVERY_STATE:
             check_at_rest(disk, states, begin + k, situation == STUCK)
-    disk.transitions += seen
+    disk.transitions += edge
 
 
 @outline
 def check_at_rest(disk: Disk, states: int, state: int, is_terminal: bool) -> None:
-    """Count and check a state without steps but faults; without any, if it is terminal."""
+    """Count and check a quiescent or terminal state."""
     disk.quiescent += 1
     if is_terminal:
         disk.terminal += 1
@@ -288,34 +289,33 @@ def check_at_rest(disk: Disk, states: int, state: int, is_terminal: bool) -> Non
 
 @kernel
 def check_scrambled(disk: Disk, states: int, state: int, situation: int) -> None:
-    """Note the properties asked in a situation that a scrambled state is the first to violate."""
+    """Record the properties that a scrambled state is the first to violate."""
     words = disk.words
-    here = disk.here
-    unscramble(states + 8 * words * state, words, here)
-    check_state(disk.questions, situation, here, disk.violations, state)
+    current = disk.here
+    unscramble(states + 8 * words * state, words, current)
+    check_state(disk.questions, situation, current, disk.violations, state)
 
 
 @export
 def check_states(disk: Disk, states: int, count: int) -> int:
-    """Check scrambled states for what matters in every state."""
+    """Check the invariants in scrambled states."""
     for i in range(count):
         check_scrambled(disk, states, i, EVERY_STATE)
     return 0
 
 
-# Rows in order.
+# Sorted rows.
 
 
 @export
-def drop_known(rows: int, begin: int, count: int, states: int, known: int, words: int) -> int:
-    """Set the tag of the rows from ``begin`` on to 0 that are among known states; both are in order.
+def drop_known(rows: int, begin: int, count: int, states: int, state_count: int, words: int) -> int:
+    """Clear the tags of the rows, from ``begin`` on, that occur in ``states``.
 
-    There may be many more of the ones than of the others, either way.
-
-    The address is returned of the first row that is behind all of the ``known`` states at an address, or of the end.
+    Both inputs are sorted, and either may be far longer than the other. Return the address of the first row that is
+    greater than all ``states``, or of the end.
     """
     size = 8 * words
-    last = states + size * known
+    last = states + size * state_count
     row = rows + (size + 8) * begin
     end = rows + (size + 8) * count
     while row < end:
@@ -334,21 +334,21 @@ def drop_known(rows: int, begin: int, count: int, states: int, known: int, words
 
 
 @inline
-def first_not_less(row: int, end: int, size: int, wanted: Word) -> int:
-    """The first row in order, from an address on, that does not begin with less than a word; or the end."""
+def first_not_less(row: int, end: int, size: int, key: Word) -> int:
+    """Return the first row whose first word is at least ``key``, or ``end``."""
     stride = size * STRIDE
-    while row + stride < end and load(row + stride) < wanted:
+    while row + stride < end and load(row + stride) < key:
         row += stride
-    while row < end and load(row) < wanted:
+    while row < end and load(row) < key:
         row += size
     return row
 
 
 @export
 def keep_new(disk: Disk, rows: int, count: int, masks: Words) -> int:
-    """Move the states of the rows that have a tag to the front, without the tags, and count them for their rules.
+    """Compact the rows with a nonzero tag into plain states, count them by rule, and return their number.
 
-    masks: where their masks are written. How many there are.
+    Their sleep sets are written to ``masks``.
     """
     words = disk.words
     kept = 0
@@ -364,34 +364,33 @@ def keep_new(disk: Disk, rows: int, count: int, masks: Words) -> int:
 
 
 @export
-def merge_rows(parts: Longs, count: int, size: int, words: int, out: int) -> int:
-    """Merge parts, each in order, to an address, equal rows only once, from the first part that has it.
+def merge_rows(ranges: Longs, count: int, size: int, words: int, out: int) -> int:
+    """Merge sorted ranges of rows into ``out`` without duplicates, and return the number of bytes written.
 
-    parts: addresses of where each begins and ends. size: bytes of a row; words: by how many of them rows are compared;
-    where there is one more, it is a tag, and gets the masks of all that are equal. The bytes written are returned.
+    ranges: the start and end address of each range. Of equal rows, the one from the first range is kept.
+    size: bytes per row. Rows are compared by ``words`` words; a further word is a tag, whose sleep sets are merged.
     """
     target = out
     while True:
-        least = 0
+        smallest = 0
         for k in range(count):
-            row = parts[2 * k]
-            if row < parts[2 * k + 1] and (least == 0 or is_less(row, least, words)):
-                least = row
-        if least == 0:
+            row = ranges[2 * k]
+            if row < ranges[2 * k + 1] and (smallest == 0 or is_less(row, smallest, words)):
+                smallest = row
+        if smallest == 0:
             return target - out
-        copy_words(least, target, size >> 3)
+        copy_words(smallest, target, size >> 3)
         for k in range(count):
-            row = parts[2 * k]
-            if row < parts[2 * k + 1] and load(row) == load(target) and same_words(row, target, words):
+            row = ranges[2 * k]
+            if row < ranges[2 * k + 1] and load(row) == load(target) and same_words(row, target, words):
                 if size > 8 * words:
                     add_mask(target + 8 * words, load(row + 8 * words))
-                parts[2 * k] = row + size
+                ranges[2 * k] = row + size
         target += size
 
 
 @export
 def plain_states(states: int, count: int, words: int, out: int) -> int:
-    """Write what scrambled states were."""
     for i in range(count):
         unscramble(states + 8 * words * i, words, out + 8 * words * i)
     return 0
@@ -399,14 +398,14 @@ def plain_states(states: int, count: int, words: int, out: int) -> int:
 
 @export
 def find_parent_among(disk: Disk, states: int, count: int, child: int, label: Longs) -> int:
-    """The first of some scrambled states that leads to the words at an address, or -1; the label is written."""
+    """Return the index of the first scrambled state with the successor ``child``, or -1, and write the ``label``."""
     words = disk.words
-    here = disk.here
+    current = disk.here
     labels = disk.labels
     for i in range(count):
-        unscramble(states + 8 * words * i, words, here)
+        unscramble(states + 8 * words * i, words, current)
         successor = disk.out
-        for k in range(call_step(disk.step, here, successor, int(labels), 0, int(disk.kind_of))):
+        for k in range(call_step(disk.step, current, successor, int(labels), 0, int(disk.kind_of))):
             if same_words(successor, child, words):
                 label[0] = labels[k]
                 return i

@@ -1,4 +1,4 @@
-"""What searches have in common that keep their states elsewhere, and give numbers to few of them."""
+"""Base class of the searches whose visited set is on disk or on other machines."""
 
 from __future__ import annotations
 
@@ -10,16 +10,16 @@ from conclave.search.search import Search
 
 
 class NotingSearch(Search):
-    """A search of which a state has a number only if it violates something, or one of its steps is a model error.
+    """A search that numbers only the states with a violation or a model error.
 
-    properties: how many there are, and might be.
+    properties: an upper bound on the number of properties.
     """
 
     def __init__(self, properties: int) -> None:
         self._properties = properties
         self._noted: list[Noted] = []
         self._violations: dict[int, int] = {}
-        """For each property that is violated, the number of the first state that does so."""
+        """By violated property, the number of the first violating state."""
         self._error = -1
 
     @property
@@ -37,6 +37,6 @@ class NotingSearch(Search):
         return self._noted[index].level
 
     def _number(self, noted: Noted) -> int:
-        """A number for a state."""
+        """Store a state and return its number."""
         self._noted.append(noted)
         return len(self._noted) - 1

@@ -1,4 +1,4 @@
-"""Room for what the next round of a search may find: tables and buckets grow, within the memory allowed."""
+"""Grows the dictionaries and buckets of a search for its next round, within the memory limit."""
 
 from __future__ import annotations
 
@@ -17,30 +17,30 @@ LEAST_CAPACITY = 1 << 13
 FEW = 1 << 14
 DOUBLING = 3 << 18
 MOST_GROWTH = 8
-"""Up to ``FEW`` states in a shard, buckets and tables of rows become ``MOST_GROWTH`` times as large when they are full,
-if there is much memory, and up to ``DOUBLING`` twice; later, and as large tables, they grow by a fifth (``GROWTH``)."""
+"""Full tables grow by this factor up to ``FAST_GROWTH_UNTIL`` states per shard, if memory is plentiful. They double up
+to ``DOUBLING_UNTIL`` states. After that, and if they are large, they grow by ``GROWTH``.
+"""
 
 REFILL = 1 << 19
-"""States put into new buckets between two looks at the clock."""
+"""States rehashed between two checks of the clock."""
 
 _SHARE = 15 / 16
-"""Of the memory that is left, for buckets and the states that these are for."""
+"""Fraction of the free memory available for buckets and the states that they will hold."""
 
 Chore = Generator[None, None, bool]
-"""Work that may be put off between its parts, or given up; in the end, whether the search can go on."""
+"""Work that can be paused or abandoned at each yield. It returns whether the search can continue."""
 
 
-def done(chore: Chore) -> bool:
-    """Do all of it at once, and say whether the search can go on."""
+def done(task: Chore) -> bool:
     while True:
         try:
-            next(chore)
+            next(task)
         except StopIteration as end:
             return bool(end.value)
 
 
 def grow(search: MemorySearch, rows: int) -> bool:
-    """Grow the dictionaries by ``rows``, and the buckets, as needed; false if memory or state numbers run out."""
+    """Make space for ``rows`` more rows and for the queued states. Return False if memory or state IDs run out."""
     if not search.tree.grow(rows, (search.limit - search.memory) // 2, growth_of(search)):
         return False
     incoming = _incoming(search)
@@ -51,16 +51,16 @@ def grow(search: MemorySearch, rows: int) -> bool:
     is_short = any(count > shard.capacity for count, shard in zip(needed, search.shards, strict=True))
     if is_short and not _grow_buckets(search, max(needed)):
         return False
-    left = search.limit - search.memory
-    search.control.room = min(search.most, search.states + int(left // 4 / _per_new_state(search)))
+    free = search.limit - search.memory
+    search.control.room = min(search.most, search.states + int(free // 4 / _per_new_state(search)))
     shards = len(search.shards)
     rounds = search.control.rounds
-    search.control.most_rounds = min(search.most_rounds - 2, rounds + left // 4 // (8 * shards * (shards + 2)))
+    search.control.most_rounds = min(search.most_rounds - 2, rounds + free // 4 // (8 * shards * (shards + 2)))
     return search.control.room >= sum(needed) and search.control.most_rounds > rounds
 
 
 def growth_of(search: MemorySearch, is_scarce: bool = False) -> float:
-    """What buckets and tables grow by when they are full. is_scarce: whether the most would take much of the memory."""
+    """Return the factor by which full tables grow. ``is_scarce`` rules out ``MAX_GROWTH``."""
     states = max(shard.states for shard in search.shards)
     if states < FEW and not is_scarce:
         return MOST_GROWTH
@@ -68,52 +68,52 @@ def growth_of(search: MemorySearch, is_scarce: bool = False) -> float:
 
 
 def rows_of_a_batch(search: MemorySearch) -> int:
-    """Rows that threads may add to a dictionary before they look again whether there is room."""
+    """Return how many rows the threads may add to a dictionary between two checks of its capacity."""
     return (search.fanout + structs.LOOK_UPS + structs.STOCK) * search.team.size
 
 
 def _per_new_state(search: MemorySearch) -> float:
-    """Bytes of a state that is not expanded yet, outside of the buckets and dictionaries."""
+    """Return the size of an unexpanded state, excluding buckets and dictionaries."""
     return search.tree.shape.root_nibbles / 2 + search.skip_bytes
 
 
 def _incoming(search: MemorySearch) -> list[int]:
-    """For each shard, how many successors are queued for it."""
+    """Return the number of successors queued for each shard."""
     return [sum(shard.fields.lengths[k] for shard in search.shards) for k in range(len(search.shards))]
 
 
 def _grow_buckets(search: MemorySearch, needed: int) -> bool:
-    """Give every shard buckets for at least so many states; false if there is no memory for that."""
-    left = search.limit - search.memory + search.buckets.memory
+    """Give every shard buckets for at least ``needed`` states. Return False if they do not fit."""
+    free = search.limit - search.memory + search.buckets.memory
     shards = len(search.shards)
     per_state = _per_new_state(search) + search.tree.memory / (shards * needed)
-    factor = growth_of(search, is_scarce=bytes_of_buckets(MOST_GROWTH * needed, shards) >= left // 8)
-    wanted = max(LEAST_CAPACITY, int(factor * needed))
-    wanted = min(wanted, capacity_within(_SHARE * left, search.states, per_state, shards))
-    if wanted < needed + needed // 64:  # too little to be worth putting all states in again
+    factor = growth_of(search, is_scarce=bytes_of_buckets(MOST_GROWTH * needed, shards) >= free // 8)
+    capacity = max(LEAST_CAPACITY, int(factor * needed))
+    capacity = min(capacity, capacity_within(_SHARE * free, search.states, per_state, shards))
+    if capacity < needed + needed // 64:  # too small a gain to be worth rehashing
         return False
-    search.buckets.renew(search.shards, wanted, least=min(wanted, needed + needed // 8))
+    search.buckets.renew(search.shards, capacity, least=min(capacity, needed + needed // 8))
     return True
 
 
 def refill(search: MemorySearch, end: float) -> None:
-    """Put states into new buckets, all of them or until a time, some at least."""
-    behind = [k for k, shard in enumerate(search.shards) if shard.filled < shard.states]
-    if not behind:
+    """Insert the stored states into new buckets, until done or until the time ``end``. Always makes progress."""
+    pending = [k for k, shard in enumerate(search.shards) if shard.filled < shard.states]
+    if not pending:
         return
-    threads = min(search.workers, len(behind))
+    threads = min(search.workers, len(pending))
 
     def work(thread: int) -> int:
-        for k in behind[thread::threads]:
+        for k in pending[thread::threads]:
             shard = search.shards[k]
             if shard.filled < 0:
                 search.kernels.empty(search.control, k)
                 shard.filled = 0
             while shard.filled < shard.states:
-                begin, until = shard.filled, min(shard.filled + REFILL, shard.states)
-                shard.soil_buckets()  # if an interrupt comes now, all of it begins anew: no state is to be there twice
-                search.kernels.refill(search.control, k, begin, until)
-                shard.filled = until
+                begin, stop = shard.filled, min(shard.filled + REFILL, shard.states)
+                shard.soil_buckets()  # after an interrupt, start over, so that no state is inserted twice
+                search.kernels.refill(search.control, k, begin, stop)
+                shard.filled = stop
                 if time.perf_counter() >= end:
                     return 0
         return 0

@@ -1,8 +1,7 @@
-"""The second half of a round: look the queued successors up, and store the new ones in the shard that owns them.
+"""Second phase of a round: look up the queued successors and store the new ones in the shards that own them.
 
-Of the new states, those are checked that differ from the state that led to them in what a check depends on. In all
-others the same properties are violated as in that state, which is nearer to the initial ones, so that none of them is
-the first to violate a property.
+A new state is checked only if it differs from its parent in bits that an invariant depends on. Otherwise it violates
+the same invariants as its parent, which is shallower, so it cannot be the first violation.
 """
 
 from __future__ import annotations
@@ -28,8 +27,8 @@ from conclave.search.memory.kernels_buckets import bucket_of, find, insert, key_
 from conclave.search.memory.kernels_check import check_state
 from conclave.search.memory.kernels_tree import store_root
 
-FAR = 24  # how many entries ahead buckets are asked for
-NEAR = 12  # and roots
+FAR = 24  # prefetch distances, in queue entries
+NEAR = 12
 
 _KIND = (1 << TO_CHECK) - 1
 _UPPER = (1 << 64) - (1 << KIND_BITS)
@@ -37,9 +36,9 @@ _UPPER = (1 << 64) - (1 << KIND_BITS)
 
 @kernel
 def absorb(control: Control, index: int) -> None:
-    """Empty the queues to a shard, given by its index, and write its record of the round."""
+    """Drain the queues to shard ``index``, and write its record of the round."""
     shard = control.shards[index]
-    if shard.slots == MANY_SLOTS:  # code for a known number of slots is a few percent faster
+    if shard.slots == MANY_SLOTS:  # specializing on the slot count gains a few percent
         absorb_into(control, index, MANY_SLOTS)
     else:
         absorb_into(control, index, FEW_SLOTS)
@@ -47,9 +46,10 @@ def absorb(control: Control, index: int) -> None:
 
 @inline
 def absorb_into(control: Control, index: int, slots: int) -> None:
-    """The same, where the buckets have so many slots.
+    """Implement ``absorb`` for a constant number of slots.
 
-    The record is the first state that the shard expanded, and for each source how many states there were before.
+    The record holds the first state that the shard expanded and, for each source shard, the number of states before its
+    queue was drained. Paths are reconstructed from these records.
     """
     shards = control.shard_count
     shard = control.shards[index]
@@ -59,9 +59,9 @@ def absorb_into(control: Control, index: int, slots: int) -> None:
     skips = shard.skips
     level_end = shard.level_end
     states = shard.states
-    roots_to_check = shard.out  # which has room for them
+    roots_to_check = shard.out  # reused as a buffer
     to_check = shard.parents
-    waiting = 0
+    unchecked = 0
     record = (control.rounds * shards + index) * (shards + 1)
     control.records[record] = shard.begin
     for k in range(shards):
@@ -75,9 +75,9 @@ def absorb_into(control: Control, index: int, slots: int) -> None:
                 key = key_of(entry.root)
                 entry.kind |= key & _UPPER
                 prefetch(bucket_of(key, shard))
-            soon = ahead - NEAR
-            if soon >= 0 and soon < count:
-                key = Queued(queue + Queued.bytes * soon).kind
+            near = ahead - NEAR
+            if near >= 0 and near < count:
+                key = Queued(queue + Queued.bytes * near).kind
                 prefetch_root(key, bucket_of(key, shard), shard, root_size, slots)
             if ahead >= FAR:
                 entry = Queued(queue + Queued.bytes * (ahead - FAR))
@@ -91,31 +91,31 @@ def absorb_into(control: Control, index: int, slots: int) -> None:
                     insert(bucket, key, states, slots)
                     store_packed(place_of_mask(control, skips, states), below_of(control, kind))
                     fresh[kind >> GROUP_BITS] += 1
-                    store_root(roots_to_check, root_size, waiting, root)
-                    to_check[waiting] = states
-                    waiting += int(key >> TO_CHECK & 1)
+                    store_root(roots_to_check, root_size, unchecked, root)
+                    to_check[unchecked] = states
+                    unchecked += int(key >> TO_CHECK & 1)
                     states += 1
-                    if waiting == BATCH:
-                        check_some(control, shard, waiting)
-                        waiting = 0
+                    if unchecked == BATCH:
+                        check_some(control, shard, unchecked)
+                        unchecked = 0
                 elif state >= level_end:
-                    place = place_of_mask(control, skips, state)
-                    store_packed(place, load_packed(place) | below_of(control, kind))
-    check_some(control, shard, waiting)
+                    address = place_of_mask(control, skips, state)
+                    store_packed(address, load_packed(address) | below_of(control, kind))
+    check_some(control, shard, unchecked)
     shard.states = states
     shard.done = ABSORBED
 
 
 @inline
 def below_of(control: Control, kind: int) -> Word:
-    """A mask of the groups whose edges need not be followed from a state that an edge of this kind has led to."""
+    """Return the mask of the groups whose edges can be skipped after a step of ``kind``."""
     return control.below[kind & (MOST_GROUPS - 1)]
 
 
 @outline
 def check_some(control: Control, shard: Shard, count: int) -> None:
-    """Check new states together, so that memory is waited for seldom; the numbers of those to be checked ascend."""
+    """Check new states together, which hides memory latency. Their IDs ascend."""
     bring(control, shard, shard.out, 0, count)
     for k in range(count):
-        here = here_of(control, shard, k)
-        check_state(control.questions, EVERY_STATE, here, shard.violations, shard.parents[k])
+        current = here_of(control, shard, k)
+        check_state(control.questions, EVERY_STATE, current, shard.violations, shard.parents[k])

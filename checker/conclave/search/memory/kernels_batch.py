@@ -1,4 +1,4 @@
-"""A batch: the successors of some states of a shard, with their labels and, as records, their trees."""
+"""Generates and compresses the successors of a batch of states from one shard."""
 
 from __future__ import annotations
 
@@ -34,58 +34,57 @@ MOST_LABELS = 4 * LOOK_UPS
 def make_batch(
     control: Control, scratch: Scratch, roots: int, begin: int, end: int, skips: int
 ) -> tuple[int, int, bool]:
-    """The successors of states from ``begin`` on, some of those before ``end``, one at least.
+    """Expand at least one state from ``begin`` on, and none from ``end`` on.
 
-    skips: address, for each state from ``begin`` on, of a mask of the groups whose edges are not followed; or 0.
-    How many states were expanded, how many labels their successors have, and whether the next state is at fault.
+    Return the number of states expanded, the number of their transitions, and whether the next state has a model error.
+    ``skips`` is the address of the sleep sets from ``begin`` on, or 0.
     """
     size = 8 * control.words
     out = scratch.out
     last = out + LOOK_UPS * size
     labels = int(scratch.labels)
-    usual = scratch.usual
-    brought = min(min(end - begin, BATCH), usual + (usual >> 2) + 2)
-    bring(control, scratch, roots, begin, brought)
-    made = 0
+    previous = scratch.usual
+    loaded = min(min(end - begin, BATCH), previous + (previous >> 2) + 2)
+    bring(control, scratch, roots, begin, loaded)
+    edges = 0
     count = 0
     skip = Word(0)
-    while count < brought and made < MOST_LABELS and out < last:
+    while count < loaded and edges < MOST_LABELS and out < last:
         if skips != 0:
             skip = mask_at(control, skips, count)
-        got = call_step(
-            control.step, here_of(control, scratch, count), out, labels + 4 * made, skip, int(control.kind_of)
+        result = call_step(
+            control.step, here_of(control, scratch, count), out, labels + 4 * edges, skip, int(control.kind_of)
         )
-        if got < 0:
-            return count, made, True
-        made += got & _LOW
-        out += ((got & _LOW) - (got >> 32)) * size
-        scratch.parents[count] = made
+        if result < 0:
+            return count, edges, True
+        edges += result & _LOW
+        out += ((result & _LOW) - (result >> 32)) * size
+        scratch.parents[count] = edges
         count += 1
     scratch.usual = count
-    return count, made, False
+    return count, edges, False
 
 
 @inline
 def rows_of_a_batch(control: Control) -> int:
-    """Rows that the threads at work may add to a dictionary, each with one batch."""
+    """Return how many rows the active threads may add to a dictionary with one batch each."""
     return (control.fanout + LOOK_UPS + STOCK) * control.threads
 
 
 @inline
 def place_of_mask(control: Control, skips: int, k: int) -> int:
-    """The address of the ``k``-th of the masks at an address, of the groups whose edges are not followed."""
     return skips + control.skip_bytes * k
 
 
 @inline
 def mask_at(control: Control, skips: int, k: int) -> Word:
-    """The ``k``-th of the masks at an address; seven bytes behind the last one must be readable."""
+    """Load the ``k``-th sleep set. Seven bytes after the last one must be readable."""
     return load_packed(place_of_mask(control, skips, k)) & ((1 << Word(8 * control.skip_bytes)) - 1)
 
 
 @kernel
 def bring(control: Control, scratch: Scratch, roots: int, begin: int, count: int) -> None:
-    """Restore states, whose roots begin with a given one at an address, as the first ones of a batch."""
+    """Decompress ``count`` states, from index ``begin`` of ``roots``, into the batch buffer."""
     tree = control.tree
     if tree.leaves == 0:
         for k in range(count):
@@ -98,37 +97,36 @@ def bring(control: Control, scratch: Scratch, roots: int, begin: int, count: int
 
 @inline
 def here_of(control: Control, scratch: Scratch, k: int) -> int:
-    """The address of the words of a state of the batch."""
+    """Return the address of the ``k``-th state of the batch."""
     return scratch.here + 8 * k * (control.words + EIGHT)
 
 
 @inline
 def numbers_of(control: Control, scratch: Scratch, k: int) -> Longs:
-    """The numbers of the nodes of a state of the batch."""
+    """Return the row IDs of the tree nodes of the ``k``-th state of the batch."""
     return Longs(scratch.numbers + k * size_of_numbers(control.tree))
 
 
 @inline
 def record_size(control: Control) -> int:
-    """Bytes of the record of a successor."""
     return Record.bytes + 8 * control.tree.node_count
 
 
 @inline
 def is_to_be_checked(control: Control, state: int, parent: int) -> int:
-    """1 unless all that is checked in every state is in a state as it is in its parent."""
+    """Return 1 if a state differs from its parent in a bit that an invariant depends on, else 0."""
     relevant = control.relevant
-    found = Word(0)
+    difference = Word(0)
     for k in range(0, control.checked_words, 8):
-        found |= differ_within(state + 8 * k, parent + 8 * k, relevant + 8 * k)
-    return int(found != 0)
+        difference |= differ_within(state + 8 * k, parent + 8 * k, relevant + 8 * k)
+    return int(difference != 0)
 
 
 @kernel
 def compress_batch(control: Control, scratch: Scratch, count: int, index: int) -> int:
-    """Compress the successors of a batch, with kinds in the place of labels; where the records end.
+    """Compress the successors of a batch from shard ``index``, and return the end of their records.
 
-    index: of the shard that the states of the batch belong to. There must be room in the dictionaries.
+    The labels must have been replaced by kinds, and the dictionaries must have enough capacity.
     """
     tree = control.tree
     leaves = tree.leaves
@@ -140,14 +138,14 @@ def compress_batch(control: Control, scratch: Scratch, count: int, index: int) -
     gathered = scratch.gathered
     end = scratch.jobs
     kinds = scratch.labels
-    made = 0
+    edge = 0
     for k in range(count):
         parent = here_of(control, scratch, k)
-        numbers = int(numbers_of(control, scratch, k))
-        until = scratch.parents[k]
-        while made < until:
+        parent_ids = int(numbers_of(control, scratch, k))
+        last_edge = scratch.parents[k]
+        while edge < last_edge:
             record = Record(at)
-            record.kind = kinds[made] | is_to_be_checked(control, state, parent) << TO_CHECK
+            record.kind = kinds[edge] | is_to_be_checked(control, state, parent) << TO_CHECK
             if leaves == 0:
                 record.root = load(state)
                 record.share = int(hash_of_word(load(state)))
@@ -155,16 +153,16 @@ def compress_batch(control: Control, scratch: Scratch, count: int, index: int) -
                 changed = changed_leaves(tree, words, state, parent)
                 record.share = index
                 record.changed = changed
-                own = int(numbers_in(record))
+                row_ids = int(numbers_in(record))
                 for j in range(0, nodes, 8):
-                    copy_eight(own + 8 * j, numbers + 8 * j)
+                    copy_eight(row_ids + 8 * j, parent_ids + 8 * j)
                 end, gathered = leaf_jobs(tree, changed, state, record, gathered, end)
             at += stride
             state += 8 * words
-            made += 1
+            edge += 1
     if leaves > 0:
         do_leaf_jobs(scratch.jobs, end, scratch.stocks)
         do_pair_jobs(tree, scratch.successors, at, stride, scratch.jobs, scratch.stocks)
-        for one in range(scratch.successors, at, stride):
-            Record(one).root = root_of(tree, numbers_in(Record(one)))
+        for address in range(scratch.successors, at, stride):
+            Record(address).root = root_of(tree, numbers_in(Record(address)))
     return at

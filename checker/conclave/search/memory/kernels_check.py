@@ -1,7 +1,7 @@
-"""Which properties are violated, and where first.
+"""Checks the properties of a state, and records the first violation of each.
 
-The check is a function of its own for each model: ``native/predicates.py`` writes it from the compiled properties. It
-answers for some properties at a time, a *part*, with a bit for each that is violated.
+``native/predicates.py`` generates the check function for each model. One call evaluates one *part* of the properties
+and returns a bit for each violated one.
 """
 
 from __future__ import annotations
@@ -13,15 +13,15 @@ from conclave.native.kernels.structs import Questions, Violations
 
 
 @kernel
-def check_state(questions: Questions, situation: int, here: int, violations: Structs[Violations], state: int) -> None:
-    """Note the properties asked in a situation that a state, with its words at an address, is the first to violate."""
-    parts = questions.parts
+def check_state(checks: Questions, situation: int, words: int, violations: Structs[Violations], state: int) -> None:
+    """Record ``state``, whose words are at the address ``words``, for each property that it is the first to violate."""
+    parts = checks.parts
     for part in range(parts):
-        known = violations[part]
-        asked = questions.masks[parts * situation + part] & ~known.found
-        if asked != 0:
-            violated = call_check(questions.check, here, part) & asked
-            known.found |= violated
+        recorded = violations[part]
+        pending = checks.masks[parts * situation + part] & ~recorded.found
+        if pending != 0:
+            violated = call_check(checks.check, words, part) & pending
+            recorded.found |= violated
             while violated != 0:
-                known.first[trailing_zeros(violated)] = state
+                recorded.first[trailing_zeros(violated)] = state
                 violated &= violated - 1

@@ -1,4 +1,4 @@
-"""The first half of a round: expand some states of a shard, and queue their successors for the shards that own them."""
+"""First phase of a round: expand states of a shard, and queue their successors for the shards that own them."""
 
 from __future__ import annotations
 
@@ -40,41 +40,41 @@ _KIND = (1 << TO_CHECK) - 1
 
 @kernel
 def expand(control: Control, index: int) -> None:
-    """Expand a shard's part in a round, or what is left of it, as long as the dictionaries have room."""
+    """Expand the rest of a shard's states for this round, as long as the dictionaries have capacity."""
     shard = control.shards[index]
     tree = control.tree
-    room = rows_of_a_batch(control)
+    headroom = rows_of_a_batch(control)
     shards = control.shard_count
     parent = shard.expanded
-    left = control.queue
-    end = min(shard.level_end, shard.begin + left)
+    budget = control.queue
+    end = min(shard.level_end, shard.begin + budget)
     for k in range(MOST_SHARDS):
-        left -= shard.lengths[k]
+        budget -= shard.lengths[k]
     if control.parts != 0:
-        left = min(left, control.most_rows + control.most_queue - shard.row_count)  # there is memory for that
+        budget = min(budget, control.most_rows + control.most_queue - shard.row_count)  # size of the outgoing buffer
     shard.is_crowded = 0
-    while parent < end and left > 0:
-        if crowded(tree, room):
+    while parent < end and budget > 0:
+        if crowded(tree, headroom):
             shard.is_crowded = 1
             break
         if is_late(control, shard):
             shard.expanded = parent
             return
         skips = place_of_mask(control, shard.skips, parent)
-        count, made, failed = make_batch(control, shard, shard.roots, parent, end, skips)
+        count, edges, failed = make_batch(control, shard, shard.roots, parent, end, skips)
         if shard.log_room != 0:
-            log_labels(shard, parent, count, made)
+            log_labels(shard, parent, count, edges)
         count_steps(control, shard, parent, count, skips)
         if control.parts != 0:
-            left -= send_others(control, shard, count)
+            budget -= send_others(control, shard, count)
         last = compress_batch(control, shard, count, index)
         if shard.log_room != 0:
-            log_owners(control, shard, made, last)
+            log_owners(control, shard, edges, last)
         for at in range(shard.successors, last, record_size(control)):
             record = Record(at)
             enqueue(shard, record.root, owner_of(record.share, shards), record.kind)
-            left -= 1
-        shard.transitions += made
+            budget -= 1
+        shard.transitions += edges
         parent += count
         if failed:
             shard.error = parent
@@ -87,7 +87,6 @@ def expand(control: Control, index: int) -> None:
 
 @inline
 def is_late(control: Control, shard: Shard) -> bool:
-    """Whether it is time to pause."""
     if control.until == 0:
         return False
     now = shard.now
@@ -97,7 +96,6 @@ def is_late(control: Control, shard: Shard) -> bool:
 
 @inline
 def enqueue(shard: Shard, root: Word, owner: int, kind: int) -> None:
-    """Put a successor into the queue to the shard that owns it."""
     length = shard.lengths[owner]
     entry = Queued(shard.queues[owner] + Queued.bytes * length)
     entry.root = root
@@ -107,57 +105,57 @@ def enqueue(shard: Shard, root: Word, owner: int, kind: int) -> None:
 
 @inline
 def count_steps(control: Control, shard: Shard, parent: int, count: int, skips: int) -> None:
-    """Count the steps of the states of a batch, the first of them given.
+    """Update the statistics for a batch that starts at ``parent``, and check its quiescent states.
 
-    In the place of labels come the kinds of the edges that are followed, and the ends of each state's kinds.
+    The labels are overwritten with the kinds of the edges that are not skipped, and ``parents`` is adjusted to match.
     """
     kind_of = control.kind_of
     situation_of = control.situation_of
     taken = shard.taken
     enabled = shard.enabled
-    parents = shard.parents
+    ends = shard.parents
     labels = shard.labels
-    seen = 0
+    edge = 0
     followed = 0
     for k in range(count):
         skip = mask_at(control, skips, k)
-        end = parents[k]
+        end = ends[k]
         situation = STUCK
-        while seen < end:
-            # labels ascend, so that those of a rule stand together
-            kind = kind_of[labels[seen]]
+        while edge < end:
+            # Labels ascend, so those of a rule are adjacent.
+            kind = kind_of[labels[edge]]
             rule = kind >> GROUP_BITS
-            run = seen
+            first = edge
             while kind >> GROUP_BITS == rule:
-                seen += 1
-                following = kind_of[labels[min(seen, end - 1)]]
-                following = following if seen < end else -1
+                edge += 1
+                next_kind = kind_of[labels[min(edge, end - 1)]]
+                next_kind = next_kind if edge < end else -1
                 labels[followed] = kind
                 followed += ~int(skip >> Word(kind & (MOST_GROUPS - 1))) & 1
-                kind = following
-            taken[rule] += seen - run
+                kind = next_kind
+            taken[rule] += edge - first
             enabled[rule] += 1
             situation = min(situation, int(situation_of[rule]))
-        parents[k] = followed
+        ends[k] = followed
         if situation != EVERY_STATE:
             check_quiescent(control, shard, parent + k, here_of(control, shard, k), situation == STUCK)
 
 
 @outline
-def check_quiescent(control: Control, shard: Shard, state: int, here: int, terminal: bool) -> None:
-    """Count and check a state without steps but faults; without any, if it is terminal. here: address of its words."""
+def check_quiescent(control: Control, shard: Shard, state: int, words: int, is_terminal: bool) -> None:
+    """Count and check a quiescent or terminal state."""
     shard.quiescent += 1
-    if terminal:
+    if is_terminal:
         shard.terminal += 1
-    check_state(control.questions, STUCK if terminal else AT_REST, here, shard.violations, state)
+    check_state(control.questions, STUCK if is_terminal else AT_REST, words, shard.violations, state)
 
 
 @export
 def seed(control: Control, states: int, count: int, width: int) -> int:
-    """Queue states, ``count`` of them at an address, while the dictionaries have room; how many were queued.
+    """Queue states while the dictionaries have capacity, and return how many were queued.
 
-    width: words from one to the next: where there is one more than a state has, it is the kind of the step that led
-    there. All others are initial. Seven words behind the states must be readable.
+    ``width`` is the distance between states, in words. If it includes an extra word, that word is the kind of the
+    incoming step; otherwise the states are initial. Seven words after the last state must be readable.
     """
     shard = control.shards[0]
     tree = control.tree

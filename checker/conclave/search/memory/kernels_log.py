@@ -1,8 +1,8 @@
-"""Transitions that are noted while a search takes them, so that its graph needs no second expansion.
+"""Logs transitions during the search, so that the state graph needs no second expansion.
 
-Each shard has a log of the transitions out of its states, a word for each: the label above, and below it the target,
-as its number in its shard with the index of that shard in the lowest bits. The number is filled in at the end of the
-round, from the queue in which the target was looked up.
+Each shard logs the transitions out of its states, one word each. The high half is the label. The low half is the
+target: its ID, with the index of its shard in the lowest bits. The ID is filled in at the end of the round, from the
+queue in which the target was looked up.
 """
 
 from __future__ import annotations
@@ -18,36 +18,33 @@ _LOW = 0xFFFFFFFF
 
 
 @outline
-def log_labels(shard: Shard, parent: int, count: int, made: int) -> None:
-    """Note the labels of a batch, whose first state is given; the log ends if it is full."""
+def log_labels(shard: Shard, parent: int, count: int, edges: int) -> None:
+    """Log the labels of a batch that starts at ``parent``. Logging stops if the log is full."""
     first = shard.transitions
-    if max(first + made, parent + count) > shard.log_room:
+    if max(first + edges, parent + count) > shard.log_room:
         shard.log_room = 0
         return
     for k in range(count):
         shard.log_ends[parent + k] = first + shard.parents[k]
-    for k in range(made):
+    for k in range(edges):
         shard.log[first + k] = Word(shard.labels[k]) << 32
 
 
 @outline
-def log_owners(control: Control, shard: Shard, made: int, last: int) -> None:
-    """Note to which shard each successor of that batch is sent; the log ends if an edge has been skipped.
-
-    last: where the records of the successors end.
-    """
+def log_owners(control: Control, shard: Shard, edges: int, records_end: int) -> None:
+    """Log the shard of each successor of a batch. Logging stops if an edge was skipped."""
     stride = record_size(control)
-    if last != shard.successors + made * stride:
+    if records_end != shard.successors + edges * stride:
         shard.log_room = 0
         return
-    for k in range(made):
+    for k in range(edges):
         owner = owner_of(Record(shard.successors + k * stride).share, control.shard_count)
         shard.log[shard.transitions + k] |= Word(owner)
 
 
 @outline
 def log_targets(shard: Shard) -> None:
-    """Note which states the successors of a round have turned out to be. The lengths of the queues are used up."""
+    """Log the IDs of this round's successors. Overwrites the queue lengths."""
     log = shard.log
     for owner in range(MOST_SHARDS):
         shard.lengths[owner] = 0
@@ -60,7 +57,7 @@ def log_targets(shard: Shard) -> None:
 
 @export
 def link_from_log(control: Control, graph: Graph, level: int, index: int, begin: int, end: int) -> int:
-    """What ``link`` does, for a search whose logs are whole."""
+    """Do the work of ``link`` from a complete log."""
     shard = control.shards[index]
     first = 0
     if begin > 0:
@@ -72,9 +69,9 @@ def link_from_log(control: Control, graph: Graph, level: int, index: int, begin:
         return 1
     for k in range(graph.offsets[end - begin]):
         entry = shard.log[first + k]
-        home = int(entry) & (MOST_SHARDS - 1)
+        owner = int(entry) & (MOST_SHARDS - 1)
         state = int(entry & _LOW) >> _SHARD_BITS
         graph.labels[k] = int(entry >> 32)
-        graph.targets[k] = state + shift_of(graph, level, home, state, control.shard_count)
+        graph.targets[k] = state + shift_of(graph, level, owner, state, control.shard_count)
     go_behind(graph, end - begin, graph.offsets[end - begin])
     return 0

@@ -1,4 +1,4 @@
-"""Looking back at what a search has found: states, where they came from, what holds in them, all their steps."""
+"""Queries on the stored states: their words, their parents, the values of predicates, and their transitions."""
 
 from __future__ import annotations
 
@@ -20,41 +20,38 @@ from conclave.search.memory.kernels_tree import owner_of
 
 @kernel
 def bring_state(control: Control, scratch: Scratch, index: int, state: int) -> int:
-    """Restore a state of a shard; the address of its words."""
+    """Decompress a state of shard ``index`` and return the address of its words."""
     bring(control, scratch, control.shards[index].roots, state, 1)
     return here_of(control, scratch, 0)
 
 
 @export
-def read_state(control: Control, scratch: Scratch, index: int, state: int, words: int) -> int:
-    """Write the words of a state of a shard to an address."""
-    here = bring_state(control, scratch, index, state)
+def read_state(control: Control, scratch: Scratch, index: int, state: int, out: int) -> int:
+    """Copy the words of a state of shard ``index`` to ``out``."""
+    current = bring_state(control, scratch, index, state)
     for k in range(control.words):
-        store(words + 8 * k, load(here + 8 * k))
+        store(out + 8 * k, load(current + 8 * k))
     return 0
 
 
 @export
-def read_states(control: Control, scratch: Scratch, index: int, states: Longs, count: int, words: int) -> int:
-    """Write the words of states of a shard, ``count`` of them with these numbers, to an address."""
+def read_states(control: Control, scratch: Scratch, index: int, states: Longs, count: int, out: int) -> int:
+    """Copy the words of the given states of shard ``index`` to ``out``."""
     size = 8 * control.words
     for k in range(count):
-        read_state(control, scratch, index, states[k], words + size * k)
+        read_state(control, scratch, index, states[k], out + size * k)
     return 0
 
 
 @export
 def find_parent(control: Control, scratch: Scratch, index: int, begin: int, end: int, child: int, label: Longs) -> int:
-    """The first state of a shard from ``begin`` to ``end`` that leads to the words at an address; or -1.
-
-    The label of its first step there is written to ``label``.
-    """
+    """Return the first state in a range that has the successor ``child``, or -1, and write the ``label``."""
     words = control.words
     labels = scratch.labels
     for parent in range(begin, end):
-        here = bring_state(control, scratch, index, parent)
+        current = bring_state(control, scratch, index, parent)
         successor = scratch.out
-        for i in range(call_step(control.step, here, successor, int(labels), 0, int(control.kind_of))):
+        for i in range(call_step(control.step, current, successor, int(labels), 0, int(control.kind_of))):
             if same_words(successor, child, words):
                 label[0] = labels[i]
                 return parent
@@ -63,11 +60,10 @@ def find_parent(control: Control, scratch: Scratch, index: int, begin: int, end:
 
 
 @kernel
-def same_words(one: int, other: int, words: int) -> bool:
-    """Whether the words at two addresses are equal."""
+def same_words(a: int, b: int, words: int) -> bool:
     difference = Word(0)
     for k in range(words):
-        difference |= load(one + 8 * k) ^ load(other + 8 * k)
+        difference |= load(a + 8 * k) ^ load(b + 8 * k)
     return difference == 0
 
 
@@ -75,7 +71,7 @@ def same_words(one: int, other: int, words: int) -> bool:
 def evaluate_states(
     control: Control, scratch: Scratch, check: int, part: int, index: int, begin: int, end: int, masks: Words
 ) -> int:
-    """Write what a part of a check at an address says of the states of a shard from ``begin`` to ``end``."""
+    """Evaluate one part of the function ``check`` on a range of states, and write the results to ``masks``."""
     roots = control.shards[index].roots
     for first in range(begin, end, BATCH):
         count = min(BATCH, end - first)
@@ -97,25 +93,25 @@ def weigh_states(
     weights: int,
     size: int,
 ) -> int:
-    """Write, for each transition of the states of a shard, the number that a function like a step gives to it.
+    """Write a ``size``-byte weight for each transition of a range of states.
 
-    offsets: from that of the first of these states on. size: bytes of a weight. The state where the number of
-    transitions is not that of the graph is returned, or -1.
+    ``weigh`` is a step function that writes weights instead of labels. ``offsets`` starts at the state ``begin``.
+    Return the first state whose number of transitions differs from the graph's, or -1.
     """
-    numbers = scratch.labels
-    brought = BATCH
+    values = scratch.labels
+    position = BATCH
     for state in range(begin, end):
-        if brought == BATCH:
+        if position == BATCH:
             bring(control, scratch, control.shards[index].roots, state, min(BATCH, end - state))
-            brought = 0
-        here = here_of(control, scratch, brought)
-        brought += 1
-        got = call_step(weigh, here, scratch.out, int(numbers), 0, int(control.kind_of))
+            position = 0
+        current = here_of(control, scratch, position)
+        position += 1
+        count = call_step(weigh, current, scratch.out, int(values), 0, int(control.kind_of))
         first = offsets[state - begin]
-        if first + got != offsets[state - begin + 1]:
+        if first + count != offsets[state - begin + 1]:
             return state
-        for i in range(got):
-            value = numbers[i]
+        for i in range(count):
+            value = values[i]
             target = weights + size * (first + i)
             if size == 1:
                 store_byte(target, value)
@@ -131,10 +127,9 @@ def weigh_states(
 
 @export
 def link(control: Control, scratch: Scratch, graph: Graph, level: int, index: int, begin: int, end: int) -> int:
-    """Write the transitions of the states of a shard from ``begin`` to ``end``, which are of one level.
+    """Append the transitions of a range of states from one level to ``graph``, with offsets starting at 0.
 
-    They are written at the start of the arrays of ``graph``, from where offsets count, and which begin behind them
-    afterwards. 0 is returned, or 1 where the steps are not those of the search.
+    Return 0, or 1 if the steps differ from those that the search took.
     """
     shards = control.shard_count
     root_size = control.tree.root_nibbles
@@ -150,39 +145,39 @@ def link(control: Control, scratch: Scratch, graph: Graph, level: int, index: in
     while begin < end:
         if crowded(control.tree, rows_of_a_batch(control)):
             return 1
-        count, made, failed = make_batch(control, scratch, control.shards[index].roots, begin, end, 0)
-        if failed or total + made > graph.room:
+        count, edges, failed = make_batch(control, scratch, control.shards[index].roots, begin, end, 0)
+        if failed or total + edges > graph.room:
             return 1
-        for i in range(made):
+        for i in range(edges):
             labels[total + i] = scratch.labels[i]
         compress_batch(control, scratch, count, index)
         for k in range(count):
             offsets[states + k + 1] = total + scratch.parents[k]
-        for i in range(made):
+        for i in range(edges):
             record = Record(records + i * stride)
             keys[i] = key_of(record.root)
             prefetch(bucket_of(keys[i], control.shards[owner_of(record.share, shards)]))
-        for i in range(made):
+        for i in range(edges):
             owner = control.shards[owner_of(Record(records + i * stride).share, shards)]
             prefetch_root(keys[i], bucket_of(keys[i], owner), owner, root_size, owner.slots)
-        for i in range(made):
+        for i in range(edges):
             record = Record(records + i * stride)
-            home = owner_of(record.share, shards)
-            owner = control.shards[home]
+            owner_index = owner_of(record.share, shards)
+            owner = control.shards[owner_index]
             state, _ = find(record.root, keys[i], bucket_of(keys[i], owner), owner, root_size, owner.slots)
             if state < 0:
                 return 1
-            targets[total + i] = state + shift_of(graph, level, home, state, shards)
+            targets[total + i] = state + shift_of(graph, level, owner_index, state, shards)
         begin += count
         states += count
-        total += made
+        total += edges
     go_behind(graph, states, total)
     return 0
 
 
 @kernel
 def go_behind(graph: Graph, states: int, transitions: int) -> None:
-    """Let the arrays of a graph begin behind what has been written."""
+    """Move the array pointers of ``graph`` past the entries just written."""
     graph.offsets = Longs(int(graph.offsets) + 8 * (states + 1))
     graph.targets = Halves(int(graph.targets) + 4 * transitions)
     graph.labels = Halves(int(graph.labels) + 4 * transitions)
@@ -191,7 +186,7 @@ def go_behind(graph: Graph, states: int, transitions: int) -> None:
 
 @kernel
 def shift_of(graph: Graph, level: int, index: int, state: int, shards: int) -> int:
-    """What is added to a state of a shard for its number in the graph; most likely it is near a level."""
+    """Return the offset from a state's ID to its global number. Levels near ``level`` are tried first."""
     starts = graph.starts
     low = 0
     high = level + 1

@@ -1,9 +1,8 @@
-"""Rounds of a search, by one thread or by several that keep step.
+"""The main loop of the search: bulk-synchronous rounds on one or more threads.
 
-In a round every shard expands some of its states and queues the successors; then every shard looks up those that it
-owns, in the order of the shards that they come from. So the order in which states are found does not depend on
-how many threads there are, nor on which is faster. Between the halves all threads wait for each other; the last to
-arrive does what has to be done once.
+In each round, every shard first expands some states and queues their successors. Then every shard looks up the
+successors that it owns, in the order of the source shards. The order of discovery is thus independent of the number and
+the speed of the threads. A barrier separates the phases, and the last thread to arrive does the sequential work.
 """
 
 from __future__ import annotations
@@ -31,14 +30,14 @@ from conclave.search.memory.kernels_absorb import absorb
 from conclave.search.memory.kernels_expand import expand
 from conclave.search.memory.kernels_log import log_targets
 
-ROUND_SHIFT = 5  # in a round, a shard makes successors for this power of two of the states found so far
+ROUND_SHIFT = 5  # per round, a shard generates about (states >> ROUND_SHIFT) successors
 
-SPINS = 2000  # looks at the barrier before other threads of the machine get a chance
+SPINS = 2000  # spins at the barrier before a thread yields the processor
 
 
 @export
 def run(control: Control) -> int:
-    """Explore until there is a reason to come back, which is returned to every thread alike."""
+    """Run rounds until Python must intervene. Every thread returns the same code."""
     threads = control.threads
     while True:
         if control.phase == EXPAND:
@@ -60,7 +59,7 @@ def run(control: Control) -> int:
 
 @export
 def absorb_all(control: Control) -> int:
-    """Store what is queued, by one thread, and end the round, and the level, which is the first one."""
+    """Store the queued states on one thread, and end the round."""
     control.next_shard = 0
     absorb_some(control)
     return end_round(control)
@@ -68,7 +67,7 @@ def absorb_all(control: Control) -> int:
 
 @kernel
 def expand_some(control: Control) -> None:
-    """A thread's part in the first half of a round: shards that no other has taken, one after the other."""
+    """Claim shards and expand them until none is left."""
     index = add_shared(address_of(control.next_shard), 1)
     while index < control.shard_count:
         if control.shards[index].done == TO_EXPAND:
@@ -78,7 +77,7 @@ def expand_some(control: Control) -> None:
 
 @kernel
 def absorb_some(control: Control) -> None:
-    """A thread's part in the second half of a round."""
+    """Claim shards and drain their queues until none is left."""
     index = add_shared(address_of(control.next_shard), 1)
     while index < control.shard_count:
         if control.shards[index].done == TO_ABSORB:
@@ -88,7 +87,7 @@ def absorb_some(control: Control) -> None:
 
 @kernel
 def arrive(control: Control, threads: int) -> bool:
-    """Wait until all threads are here and the last one has released them; only the last one is told so at once."""
+    """Return True at once in the last thread to arrive. The others wait until it releases them, and return False."""
     if threads == 1:
         return True
     generation = load_shared(address_of(control.generation))
@@ -106,7 +105,6 @@ def arrive(control: Control, threads: int) -> bool:
 
 @kernel
 def release(control: Control, threads: int) -> None:
-    """Let the other threads go on."""
     control.next_shard = 0
     if threads > 1:
         control.arrived = 0
@@ -115,7 +113,7 @@ def release(control: Control, threads: int) -> None:
 
 @kernel
 def after_expansion(control: Control) -> int:
-    """Between the halves of a round: whether there is room for what is queued."""
+    """Switch to the second phase if expansion is complete and the queued states fit. Return the status code."""
     shards = control.shard_count
     for k in range(shards):
         if control.shards[k].is_crowded != 0:
@@ -127,8 +125,8 @@ def after_expansion(control: Control) -> int:
     total = 0
     for k in range(shards):
         states = control.shards[k].states
-        for other in range(shards):
-            states += control.shards[other].lengths[k]
+        for source in range(shards):
+            states += control.shards[source].lengths[k]
         if states > control.shards[k].capacity:
             return CROWDED
         total += states
@@ -139,15 +137,14 @@ def after_expansion(control: Control) -> int:
 
 @kernel
 def end_round(control: Control) -> int:
-    """Empty the queues and begin the next round; how many states of the level are left.
+    """Reset the queues for the next round, and return the number of unexpanded states in the level.
 
-    Rounds grow with the search: a thread that has to wait for another, which the system may have put off for
-    milliseconds, then waits seldom.
+    Rounds grow with the search, so that threads rarely wait for one that the operating system has descheduled.
     """
     shards = control.shard_count
     control.rounds += 1
     control.phase = EXPAND
-    left = 0
+    unexpanded = 0
     states = 0
     for k in range(shards):
         shard = control.shards[k]
@@ -156,18 +153,18 @@ def end_round(control: Control) -> int:
         shard.begin = shard.expanded
         if shard.log_room != 0:
             log_targets(shard)
-        for other in range(shards):
-            shard.lengths[other] = 0
-        left += shard.level_end - shard.expanded
+        for target in range(shards):
+            shard.lengths[target] = 0
+        unexpanded += shard.level_end - shard.expanded
     queue = max(states >> ROUND_SHIFT, control.least_queue)
     control.queue = min(queue, control.most_queue)
-    return left
+    return unexpanded
 
 
 @kernel
 def after_absorption(control: Control) -> int:
-    """At the end of a round: the next one, the next level, or the end."""
-    left = end_round(control)
+    """End the round, start the next level if this one is done, and return the status code."""
+    unexpanded = end_round(control)
     transitions = 0
     failed = False
     for k in range(control.shard_count):
@@ -177,9 +174,9 @@ def after_absorption(control: Control) -> int:
     if failed:
         return FAILED
     if control.parts != 0:
-        if left == 0 or transitions >= control.exchange_after or is_full(control):
+        if unexpanded == 0 or transitions >= control.exchange_after or is_full(control):
             return TO_EXCHANGE
-    elif left == 0 and begin_level(control) == 0:
+    elif unexpanded == 0 and begin_level(control) == 0:
         return FINISHED
     if transitions >= control.decided_after and all_is_decided(control):
         return ALL_FOUND
@@ -190,32 +187,32 @@ def after_absorption(control: Control) -> int:
 
 @kernel
 def is_full(control: Control) -> bool:
-    """Whether a shard has as many rows for other parts as it is to have."""
-    most = 0
+    """Return whether a shard has filled its buffer of rows for other partitions."""
+    longest = 0
     for k in range(control.shard_count):
-        most = max(most, control.shards[k].row_count)
-    return most >= control.most_rows
+        longest = max(longest, control.shards[k].row_count)
+    return longest >= control.most_rows
 
 
 @kernel
 def all_is_decided(control: Control) -> bool:
-    """Whether all properties are violated that the search was to decide, if there are any."""
-    questions = control.questions
-    parts = questions.parts
-    any_asked = Word(0)
+    """Return whether there are properties to decide and all of them are violated."""
+    checks = control.questions
+    parts = checks.parts
+    requested = Word(0)
     for part in range(parts):
-        left = questions.masks[parts * TO_DECIDE + part]
-        any_asked |= left
+        undecided = checks.masks[parts * TO_DECIDE + part]
+        requested |= undecided
         for k in range(control.shard_count):
-            left &= ~control.shards[k].violations[part].found
-        if left != 0:
+            undecided &= ~control.shards[k].violations[part].found
+        if undecided != 0:
             return False
-    return any_asked != 0
+    return requested != 0
 
 
 @export
 def begin_level(control: Control) -> int:
-    """Go on to the states found last; how many there are. Only a part begins a level without any."""
+    """Make the newest states the current level, and return their number. Only a partition starts an empty level."""
     shards = control.shard_count
     count = 0
     for k in range(shards):
@@ -234,12 +231,11 @@ def begin_level(control: Control) -> int:
 
 @kernel
 def keep_counts(shard: Shard, rules: int) -> None:
-    """Keep a copy of what a shard has counted so far."""
-    mark = shard.mark
-    mark[0] = shard.transitions
-    mark[1] = shard.terminal
-    mark[2] = shard.quiescent
+    snapshot = shard.mark
+    snapshot[0] = shard.transitions
+    snapshot[1] = shard.terminal
+    snapshot[2] = shard.quiescent
     for k in range(rules):
-        mark[3 + k] = shard.taken[k]
-        mark[3 + rules + k] = shard.enabled[k]
-        mark[3 + 2 * rules + k] = shard.fresh[k]
+        snapshot[3 + k] = shard.taken[k]
+        snapshot[3 + rules + k] = shard.enabled[k]
+        snapshot[3 + 2 * rules + k] = shard.fresh[k]

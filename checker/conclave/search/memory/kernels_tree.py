@@ -1,13 +1,14 @@
-"""States as trees of numbers, told apart exactly by their roots, of 64 bits at most.
+"""Tree compression: each state is stored, without loss, as a root of at most 64 bits.
 
-The words of a state are cut into leaves. A leaf is a row of a dictionary. Where that saves memory, pairs of nodes are
-rows of further dictionaries. The root names the rows of all nodes that are in no pair, a few bits for each, and is all
-that is kept of the state, in as many *nibbles*, of four bits, as these take. A state of a single word is its own root.
-A successor shares most nodes with the state it comes from: only what has changed is looked up.
+The method follows Laarman, van de Pol and Weber, "Parallel Recursive State Compression for Free", SPIN 2011. The words
+of a state are divided into leaves, and each leaf is interned in a dictionary. Pairs of tree nodes are interned in
+further dictionaries where that saves memory. The root concatenates the row IDs of the *tops*, the nodes without a
+parent, and is stored in whole nibbles. A single-word state is its own root. A successor shares most nodes with its
+parent, so only the changed ones are looked up.
 
-Which shard a state belongs to is told by the lowest bits of its *share*, the sum of the hashes of its words. So it
-depends neither on the tree nor on the numbers of rows, which depend on which thread was first; and that of a successor
-follows from that of its parent and from the leaves that have changed.
+The low bits of a state's *hash sum*, the sum of the hashes of its words, select its shard. The shard thus depends
+neither on the tree nor on row IDs, which vary with thread timing, and can be updated incrementally from the changed
+leaves.
 """
 
 from __future__ import annotations
@@ -41,99 +42,94 @@ from conclave.search.memory.kernels_rows import (
 
 
 @inline
-def mask_of_roots(size: int) -> Word:
-    """The bits of a root of so many nibbles."""
-    return 0xFFFFFFFFFFFFFFFF >> Word(64 - 4 * size)
+def mask_of_roots(nibbles: int) -> Word:
+    return 0xFFFFFFFFFFFFFFFF >> Word(64 - 4 * nibbles)
 
 
 @inline
-def place_of_root(roots: int, size: int, k: int) -> tuple[int, int]:
-    """The address where the ``k``-th of the roots at an address begins, and how many bits of another are below it.
+def place_of_root(roots: int, nibbles: int, k: int) -> tuple[int, int]:
+    """Return the byte address and the bit offset of the ``k``-th root.
 
-    These are 0 or 4, so that a root, which has no more than 60 bits if its nibbles are odd, is read at once.
+    The offset is 4 only for an odd number of nibbles, that is, at most 60 bits, so one load always suffices.
     """
-    return roots + (size * k >> 1), 4 * (size * k & 1)
+    return roots + (nibbles * k >> 1), 4 * (nibbles * k & 1)
 
 
 @inline
-def root_at(roots: int, size: int, k: int) -> Word:
-    """The ``k``-th of the roots at an address; seven bytes behind the last one must be readable."""
-    place, shift = place_of_root(roots, size, k)
-    return load_packed(place) >> Word(shift) & mask_of_roots(size)
+def root_at(roots: int, nibbles: int, k: int) -> Word:
+    """Load the ``k``-th root. Seven bytes after the last one must be readable."""
+    address, shift = place_of_root(roots, nibbles, k)
+    return load_packed(address) >> Word(shift) & mask_of_roots(nibbles)
 
 
 @inline
-def store_root(roots: int, size: int, k: int, root: Word) -> None:
-    """Write the ``k``-th of the roots at an address, and zeros behind it, where the next one may begin."""
-    place, shift = place_of_root(roots, size, k)
-    if shift == 0:  # to read a new page before it is written would cost another fault
-        store_packed(place, root)
+def store_root(roots: int, nibbles: int, k: int, root: Word) -> None:
+    """Append the ``k``-th root, zeroing the bits after it."""
+    address, shift = place_of_root(roots, nibbles, k)
+    if shift == 0:  # reading a new page before writing it would cost an extra page fault
+        store_packed(address, root)
     else:
-        store_packed(place, root << 4 | Word(load_byte(place) & 15))
+        store_packed(address, root << 4 | Word(load_byte(address) & 15))
 
 
 @inline
-def replace_root(roots: int, size: int, k: int, root: Word) -> None:
-    """Write the ``k``-th of the roots at an address, and leave what is around it as it is."""
-    place, shift = place_of_root(roots, size, k)
-    around = load_packed(place) & ~(mask_of_roots(size) << Word(shift))
-    store_packed(place, root << Word(shift) | around)
+def replace_root(roots: int, nibbles: int, k: int, root: Word) -> None:
+    """Overwrite the ``k``-th root, preserving its neighbors."""
+    address, shift = place_of_root(roots, nibbles, k)
+    neighbors = load_packed(address) & ~(mask_of_roots(nibbles) << Word(shift))
+    store_packed(address, root << Word(shift) | neighbors)
 
 
-# Behind the numbers of the nodes of a state stand the leaves whose words have been restored: their numbers plus one.
+# The row IDs of a state are followed by a cache: for each leaf, 1 + the ID of the row that was last decompressed.
 
 
 @inline
 def size_of_numbers(tree: Tree) -> int:
-    """Bytes of the numbers of the nodes of a state, and of what stands behind them."""
     return 16 * tree.node_count
 
 
 @kernel
-def name_nodes(tree: Tree, roots: int, begin: int, count: int, numbers: int) -> None:
-    """The numbers of all nodes of states whose roots begin with a given one at an address; rows are asked for early."""
+def name_nodes(tree: Tree, roots: int, begin: int, count: int, out: int) -> None:
+    """Write the row IDs of all tree nodes for ``count`` states from ``begin`` on, and prefetch the rows."""
     size = size_of_numbers(tree)
     root_size = tree.root_nibbles
     for k in range(tree.top_count):
         top = tree.tops[k]
         node = tree.nodes[top]
         for i in range(count):
-            own = Longs(numbers + size * i)
-            own[top] = int(root_at(roots, root_size, begin + i) >> node.shift & node.mask)
-            ask_for_row(node, own[top])
+            row_ids = Longs(out + size * i)
+            row_ids[top] = int(root_at(roots, root_size, begin + i) >> node.shift & node.mask)
+            ask_for_row(node, row_ids[top])
     pair = tree.node_count - 1
     while pair >= tree.leaves:
         node = tree.nodes[pair]
         left = node.left
         right = node.right
         for i in range(count):
-            own = Longs(numbers + size * i)
-            one, other = children_at(node, own[pair])
-            own[left] = one
-            own[right] = other
-            ask_for_row(tree.nodes[left], one)
-            ask_for_row(tree.nodes[right], other)
+            row_ids = Longs(out + size * i)
+            left_row, right_row = children_at(node, row_ids[pair])
+            row_ids[left] = left_row
+            row_ids[right] = right_row
+            ask_for_row(tree.nodes[left], left_row)
+            ask_for_row(tree.nodes[right], right_row)
         pair -= 1
 
 
 @kernel
-def restore(tree: Tree, numbers: Longs, state: int) -> None:
-    """Write the words of a state of which the numbers of all nodes are known.
-
-    Scattered leaves that stand there already are left alone.
-    """
+def restore(tree: Tree, row_ids: Longs, state: int) -> None:
+    """Write the words of a state from its row IDs. Scattered leaves that are already in place are skipped."""
     nodes = tree.node_count
     for leaf in range(tree.leaves):
         node = tree.nodes[leaf]
-        own = numbers[leaf]
-        row = row_of(node, own)
+        row_id = row_ids[leaf]
+        row = row_of(node, row_id)
         width = node.width
         if int(node.scattered) == 0:
             target = state + node.offset
             for k in range(0, width, 8):
                 copy_some(target + 8 * k, row + 8 * k, first_of(width - k))
-        elif numbers[nodes + leaf] != own + 1:
-            numbers[nodes + leaf] = own + 1
+        elif row_ids[nodes + leaf] != row_id + 1:
+            row_ids[nodes + leaf] = row_id + 1
             scattered = node.scattered
             for k in range(width):
                 store(state + scattered[k], load(row + 8 * k))
@@ -141,7 +137,7 @@ def restore(tree: Tree, numbers: Longs, state: int) -> None:
 
 @inline
 def words_of(node: Node, state: int, target: int) -> int:
-    """The address of the words of a leaf in a state; they are written to ``target`` if they do not stand together."""
+    """Return the address of a leaf's words in a state. Scattered words are gathered at ``target``."""
     scattered = node.scattered
     if int(scattered) == 0:
         return state + node.offset
@@ -151,132 +147,130 @@ def words_of(node: Node, state: int, target: int) -> int:
 
 
 @inline
-def root_of(tree: Tree, numbers: Longs) -> Word:
-    """The root that names the rows with these numbers."""
+def root_of(tree: Tree, row_ids: Longs) -> Word:
     root = Word(0)
     for k in range(tree.top_count):
         top = tree.tops[k]
-        root |= Word(numbers[top]) << tree.nodes[top].shift
+        root |= Word(row_ids[top]) << tree.nodes[top].shift
     return root
 
 
 @inline
-def children_of(node: Node, numbers: Longs) -> Word:
-    """The numbers of the nodes that a pair is made of, as one word."""
-    return Word(numbers[node.left]) << 32 | Word(numbers[node.right])
+def children_of(node: Node, row_ids: Longs) -> Word:
+    """Return the row IDs of a pair's children as one word."""
+    return Word(row_ids[node.left]) << 32 | Word(row_ids[node.right])
 
 
 @inline
-def owner_of(share: int, shards: int) -> int:
-    """The index of the shard that a state with a share belongs to."""
-    return share & (shards - 1)
+def owner_of(hash_sum: int, shards: int) -> int:
+    return hash_sum & (shards - 1)
 
 
-# The successors of several states are compressed together, in passes over all nodes that are not as in the parent. So
-# memory that one look-up waits for is on its way while others go on.
+# Successors are compressed in batches, with one pass over all changed nodes for each stage of a lookup, so that cache
+# misses overlap.
 
 
 @inline
 def numbers_in(record: Record) -> Longs:
-    """The numbers of the nodes of a successor."""
     return Longs(int(record) + Record.bytes)
 
 
 @inline
 def changed_leaves(tree: Tree, words: int, state: int, parent: int) -> Word:
-    """A mask of the leaves in which two states differ."""
-    found = Word(0)
+    """Return a mask of the leaves in which two states differ."""
+    changed = Word(0)
     for k in range(0, words, 8):
-        found |= tree.changes[(k << 5) + int(differ(state + 8 * k, parent + 8 * k))]
-    return found
+        changed |= tree.changes[(k << 5) + int(differ(state + 8 * k, parent + 8 * k))]
+    return changed
 
 
 @inline
-def leaf_jobs(tree: Tree, changed: Word, state: int, record: Record, gathered: int, jobs: int) -> tuple[int, int]:
-    """Write jobs for the leaves that changed; where they end, and where the words gathered for them end."""
+def leaf_jobs(tree: Tree, changed: Word, state: int, record: Record, gathered: int, lookups: int) -> tuple[int, int]:
+    """Append a lookup for each changed leaf. Return the new ends of ``lookups`` and ``gathered``."""
     while changed != 0:
         leaf = trailing_zeros(changed)
         changed &= changed - 1
-        job = Job(jobs)
-        job.node = tree.nodes[leaf]
-        job.number = Longs(int(numbers_in(record)) + 8 * leaf)
-        words = words_of(job.node, state, gathered)
-        job.content = Word(words)
-        job.entry = int(record)
+        lookup = Job(lookups)
+        lookup.node = tree.nodes[leaf]
+        lookup.number = Longs(int(numbers_in(record)) + 8 * leaf)
+        words = words_of(lookup.node, state, gathered)
+        lookup.content = Word(words)
+        lookup.entry = int(record)
         if words == gathered:
-            gathered += 8 * job.node.width
-        jobs += Job.bytes
-    return jobs, gathered
+            gathered += 8 * lookup.node.width
+        lookups += Job.bytes
+    return lookups, gathered
 
 
 @kernel
-def do_leaf_jobs(jobs: int, end: int, stocks: Structs[Stock]) -> None:
-    """Look leaves up, write their numbers, and correct the shares."""
-    for at in range(jobs, end, Job.bytes):
-        job = Job(at)
-        node = job.node
-        job.hashed = hash_of_words(int(job.content), node)
-        entry = entry_of(job.hashed, node)
+def do_leaf_jobs(lookups: int, end: int, id_ranges: Structs[Stock]) -> None:
+    """Perform the lookups of leaves, store their row IDs, and update the hash sums."""
+    for at in range(lookups, end, Job.bytes):
+        lookup = Job(at)
+        node = lookup.node
+        lookup.hashed = hash_of_words(int(lookup.content), node)
+        entry = entry_of(lookup.hashed, node)
         prefetch(entry)
-        Record(job.entry).share += int(job.hashed) - node.shares[job.number[0]]
-        job.entry = entry
-    ask_for_rows(jobs, end)
-    for at in range(jobs, end, Job.bytes):
-        job = Job(at)
-        job.number[0] = intern(int(job.content), job.hashed, job.node, job.entry, stocks)
+        Record(lookup.entry).share += int(lookup.hashed) - node.shares[lookup.number[0]]
+        lookup.entry = entry
+    ask_for_rows(lookups, end)
+    for at in range(lookups, end, Job.bytes):
+        lookup = Job(at)
+        lookup.number[0] = intern(int(lookup.content), lookup.hashed, lookup.node, lookup.entry, id_ranges)
 
 
 @inline
-def ask_for_rows(jobs: int, end: int) -> None:
-    """Ask for the rows that the entries name."""
-    for at in range(jobs, end, Job.bytes):
-        job = Job(at)
-        entry, row = likely_entry(job.hashed, job.node, job.entry)
-        job.entry = entry
-        ask_for_row(job.node, row)
+def ask_for_rows(lookups: int, end: int) -> None:
+    """Prefetch the row that each lookup will probably compare."""
+    for at in range(lookups, end, Job.bytes):
+        lookup = Job(at)
+        entry, row = likely_entry(lookup.hashed, lookup.node, lookup.entry)
+        lookup.entry = entry
+        ask_for_row(lookup.node, row)
 
 
 @kernel
-def do_pair_jobs(tree: Tree, records: int, end_of_records: int, stride: int, jobs: int, stocks: Structs[Stock]) -> None:
-    """Look the pairs of successors up, those of the same node together."""
+def do_pair_jobs(
+    tree: Tree, records: int, records_end: int, stride: int, lookups: int, id_ranges: Structs[Stock]
+) -> None:
+    """Intern the changed pairs of all successors, bottom up, one tree node at a time."""
     for pair in range(tree.leaves, tree.node_count):
         node = tree.nodes[pair]
         members = node.members
-        end = jobs
-        for at in range(records, end_of_records, stride):
-            job = Job(end)
-            numbers = numbers_in(Record(at))
-            job.number = Longs(int(numbers) + 8 * pair)
-            job.node = node
-            job.content = children_of(node, numbers)
-            job.hashed = hash_of_word(job.content)
-            job.entry = entry_of(job.hashed, node)
-            prefetch(job.entry)
+        end = lookups
+        for at in range(records, records_end, stride):
+            lookup = Job(end)
+            row_ids = numbers_in(Record(at))
+            lookup.number = Longs(int(row_ids) + 8 * pair)
+            lookup.node = node
+            lookup.content = children_of(node, row_ids)
+            lookup.hashed = hash_of_word(lookup.content)
+            lookup.entry = entry_of(lookup.hashed, node)
+            prefetch(lookup.entry)
             end += Job.bytes * int(Record(at).changed & members != 0)
-        ask_for_rows(jobs, end)
-        for at in range(jobs, end, Job.bytes):
-            job = Job(at)
-            job.number[0] = intern_pair(job.content, job.hashed, node, job.entry, stocks)
+        ask_for_rows(lookups, end)
+        for at in range(lookups, end, Job.bytes):
+            lookup = Job(at)
+            lookup.number[0] = intern_pair(lookup.content, lookup.hashed, node, lookup.entry, id_ranges)
 
 
 @inline
 def record_at(tree: Tree, scratch: Scratch, k: int) -> Record:
-    """The ``k``-th of the records of a batch."""
     return Record(scratch.successors + k * (Record.bytes + 8 * tree.node_count))
 
 
 @kernel
 def compress_apart(tree: Tree, scratch: Scratch, states: int, second: int, count: int) -> None:
-    """Write records, with roots and shares, of states of which nothing is known, a batch at most.
+    """Compress up to one batch of states without the help of a parent, and write their records.
 
-    states, second: addresses of the first two; the others follow at the same distance. Seven words behind each must be
-    readable, and there must be room for all in each dictionary.
+    ``states`` and ``second`` are the addresses of the first two, which determine the stride. Seven words after each
+    state must be readable, and the dictionaries must have enough capacity.
     """
     gathered = scratch.gathered
     end = scratch.jobs
-    usual = 0  # what is taken off the shares for the leaves with the number 0
+    base_sum = 0  # cancels what intern_leaves subtracts for the old row ID 0
     for leaf in range(tree.leaves):
-        usual += tree.nodes[leaf].shares[0]
+        base_sum += tree.nodes[leaf].shares[0]
     for k in range(count):
         state = states + (second - states) * k
         record = record_at(tree, scratch, k)
@@ -284,7 +278,7 @@ def compress_apart(tree: Tree, scratch: Scratch, states: int, second: int, count
             record.root = load(state)
             record.share = int(hash_of_word(load(state)))
         else:
-            record.share = usual
+            record.share = base_sum
             record.changed = 0xFFFFFFFFFFFFFFFF >> Word(64 - tree.leaves)
             for node in range(tree.node_count):
                 numbers_in(record)[node] = 0

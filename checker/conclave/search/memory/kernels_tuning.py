@@ -1,4 +1,4 @@
-"""A search whose states go over to another tree: the same states, cut into other leaves."""
+"""Kernels that convert the stored states to another root layout or another tree."""
 
 from __future__ import annotations
 
@@ -17,30 +17,27 @@ from conclave.search.memory.kernels_tree import (
 
 
 @export
-def rename(roots: int, size: int, count: int, moves: Structs[Move], tops: int, wanted: int) -> int:
-    """Share the bits of roots out anew, so many at an address, which take other nibbles each from now on.
-
-    size, wanted: nibbles of a root before and afterwards.
-    """
+def rename(roots: int, old_nibbles: int, count: int, moves: Structs[Move], move_count: int, new_nibbles: int) -> int:
+    """Rearrange the bits of ``count`` packed roots in place, and change their size."""
     for i in range(count):
-        k = i if wanted <= size else count - 1 - i  # so that none is written over before it is read
-        root = root_at(roots, size, k)
-        renamed = Word(0)
-        for top in range(tops):
-            renamed |= (root >> moves[top].begin & moves[top].mask) << moves[top].target
-        replace_root(roots, wanted, k, renamed)
+        k = i if new_nibbles <= old_nibbles else count - 1 - i  # never overwrite a root before it is read
+        root = root_at(roots, old_nibbles, k)
+        repacked = Word(0)
+        for j in range(move_count):
+            repacked |= (root >> moves[j].begin & moves[j].mask) << moves[j].target
+        replace_root(roots, new_nibbles, k, repacked)
     return 0
 
 
 @export
 def replant(control: Control, scratch: Scratch, roots: int, begin: int, end: int, tree: Tree, target: int) -> int:
-    """Write the roots that states have in another tree, from ``begin`` on while its dictionaries have room.
+    """Compress states in another ``tree`` while it has capacity, and write their new roots to ``target``.
 
-    roots, target: addresses of the present roots and of the new ones. Where it ended is returned.
+    Return the first state that was not converted.
     """
-    room = (BATCH + STOCK) * control.threads
+    headroom = (BATCH + STOCK) * control.threads
     for first in range(begin, end, BATCH):
-        if crowded(tree, room):
+        if crowded(tree, headroom):
             return first
         count = min(BATCH, end - first)
         bring(control, scratch, roots, first, count)
@@ -50,7 +47,7 @@ def replant(control: Control, scratch: Scratch, roots: int, begin: int, end: int
 
 @kernel
 def compress_anew(control: Control, scratch: Scratch, count: int, tree: Tree, target: int, begin: int) -> None:
-    """Write the roots that restored states have in another tree, from a given one on."""
+    """Write the roots of the loaded batch in ``tree`` to ``target``, from index ``begin`` on."""
     compress_apart(tree, scratch, here_of(control, scratch, 0), here_of(control, scratch, 1), count)
     for k in range(count):
         store_root(target, tree.root_nibbles, begin + k, record_at(tree, scratch, k).root)

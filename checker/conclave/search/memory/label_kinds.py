@@ -1,4 +1,4 @@
-"""What the kernels know of labels: their rules, and which of their steps commute."""
+"""Maps labels to kinds. The kind of a label is its rule and its group for sleep sets."""
 
 from __future__ import annotations
 
@@ -15,12 +15,14 @@ if TYPE_CHECKING:
 
 
 MOST_SKIP_BYTES = MOST_GROUPS // 8
-"""Bytes that a mask of groups takes, at most."""
+"""Maximum size of a sleep set."""
 
 
 class Kinds:
-    """of: the kind of each label. below: by group, a mask of the groups whose edges need not be followed after one of
-    it. As long as nothing is known of commuting, all labels are in one group with nothing below."""
+    """The kind of each label, and the sleep set after a step of each group.
+
+    Until ``learn`` is called, all labels are in one group, whose sleep set is empty.
+    """
 
     def __init__(self, rule_start: NDArray[np.uint32]) -> None:
         rules = len(rule_start) - 1
@@ -28,35 +30,33 @@ class Kinds:
         self.of = rule_of << np.uint32(GROUP_BITS)
         self.below = np.zeros(MOST_GROUPS, np.uint64)
         self.commute = False
-        """Whether it is known which steps commute."""
 
     @property
     def skip_bytes(self) -> int:
-        """Bytes of a mask of the groups whose edges are not followed from a state."""
+        """Bytes per stored sleep set."""
         return -(-int(self.below.max()).bit_length() // 8)
 
     def learn(self, footprints: Sequence[Footprint]) -> None:
-        """Find out which steps commute."""
+        """Group the labels by which steps commute."""
         from conclave.search.memory.sleep_sets import commuting
 
-        found = commuting(footprints)
+        grouping = commuting(footprints)
         group_of = np.zeros(len(self.of), np.uint32)
-        for footprint, group in zip(footprints, found.group, strict=True):
+        for footprint, group in zip(footprints, grouping.group, strict=True):
             group_of[footprint.first : footprint.first + footprint.count] = group
-        self._set(group_of, found.below)
+        self._set(group_of, grouping.below)
 
     def as_dict(self) -> dict[str, Any] | None:
-        """For a manifest: masks of states that are kept mean these groups, whatever another process would find out."""
+        """Serialize the groups. Saved sleep sets refer to them, and another process might group differently."""
         if not self.commute:
             return None
         return {"groups": (self.of & np.uint32(MOST_GROUPS - 1)).tolist(), "below": self.below.tolist()}
 
     def restore(self, content: dict[str, Any] | None) -> None:
-        """From a manifest."""
         if content is not None:
             self._set(np.array(content["groups"], np.uint32), content["below"])
 
-    def _set(self, group_of: NDArray[np.uint32], below: Sequence[int]) -> None:
+    def _set(self, group_of: NDArray[np.uint32], sleep_sets: Sequence[int]) -> None:
         self.of |= group_of
-        self.below[: len(below)] = below
+        self.below[: len(sleep_sets)] = sleep_sets
         self.commute = True

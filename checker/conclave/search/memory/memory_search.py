@@ -1,4 +1,4 @@
-"""Exhaustive breadth-first search of a model's states, by native kernels that call native steps."""
+"""Exhaustive breadth-first search in memory: the Python driver of the native kernels."""
 
 from __future__ import annotations
 
@@ -37,53 +37,52 @@ if TYPE_CHECKING:
     from conclave.search.memory.sleep_sets import Footprint
 
 SHARDS = 8
-"""Parts of the states, whatever the number of threads, so that the outcome does not depend on that. A power of two."""
+"""Number of hash partitions, a power of two. It is fixed, so that results do not depend on the thread count."""
 
 QUEUE = 4096
 MOST_QUEUE = 1 << 15
-"""Successors of a shard in a round, about: at first, and in a long search."""
+"""Approximate number of successors per shard and round: at the start, and in a long search."""
 
 _SLICE = 0.05
-"""Seconds in native code between two looks at the clock."""
+"""Seconds in native code between two checks of the clock."""
 
 _LONGEST = 0.25
-"""Seconds after which even a round is broken off, to be continued by the next call."""
+"""Seconds after which the kernels pause even in the middle of a round."""
 
 FOR_ALL_THREADS = 5_000
-"""With fewer states in sight, one thread does all the work: the others would have to be waited for."""
+"""Below this many states, one thread does all the work, since synchronization would dominate."""
 
 RESHAPE_EARLY = 200_000
 RESHAPE_AT = 1_500_000
-"""States after which to look whether the tree fits the model: first whether it is a very bad one, then whether there
-is a better one; once more when there are ``TO_COME`` times as many, and so on."""
+"""State counts at which the tree shape is reviewed: first for a very bad fit, then for any better shape. Reviews repeat
+whenever the count has grown by ``PLANNED_GROWTH``.
+"""
 
 WASTE_EARLY = 12
 WASTE = 2
-"""Bytes a state in dictionaries that are worth looking for another tree, early in a search and later."""
+"""Dictionary bytes per state above which another shape is considered, early in a search and later."""
 
 COMMUTING_AFTER = 2_000
-"""Transitions after which it pays to find out which steps commute."""
+"""Transitions after which it pays to compute sleep sets."""
 
 
 class MemorySearch(Search):
-    """All states that can be reached from the initial ones, found breadth first.
+    """Breadth-first search with the visited set in memory. No result depends on the number of threads.
 
-    States are numbered level by level; the numbers of the level that is being found may change until it is complete.
-    Neither they nor anything else depend on the number of threads.
+    States are numbered level by level. Numbers in the newest level may change until it is complete.
 
-    memory_limit: bytes for states and tables; the search ends in OUT_OF_MEMORY before it takes more.
-    decided_after: stop (DECIDED) when each property in the masks is violated, but not before so many transitions.
-    threads: cores to use at most; all by default, but no more than there are shards.
-    footprints: tells what the steps with a label read and change, so that not all of those that commute are looked
-        up; labels of one footprint have one kind. It is asked only if the search turns out not to be small. What is
-        found does not depend on it.
+    memory_limit: bytes for states and tables. The search ends with OUT_OF_MEMORY rather than exceed it.
+    decided_after: stop with DECIDED once all properties are violated, but not before this many transitions.
+    threads: maximum number of threads; by default one per core, and at most ``SHARDS``.
+    footprints: returns the footprints for sleep sets. It is called only if the search grows large, and affects no
+        result.
 
-    Raises ``MemoryError`` if not even the initial states fit.
+    Raises ``MemoryError`` if the initial states do not fit.
     """
 
     is_out_of_numbers = False
     log: EdgeLog | None = None
-    """All transitions so far, if they are noted: see ``note_transitions``."""
+    """The transitions so far, if ``log_transitions`` was called."""
 
     def __init__(
         self,
@@ -112,8 +111,8 @@ class MemorySearch(Search):
         self.tree = Tree(self.kernels, plain_shape(words), self.limit)
         self._most_nodes = max(MOST_NODES, self.tree.shape.nodes)
         self._reshape_at = RESHAPE_EARLY
-        self._chore: Chore | None = None  # what has to be done before it can go on
-        self._given = [0] * SHARDS  # states of each shard of which is not known in which round they were found
+        self._chore: Chore | None = None  # must finish before the search continues
+        self._given = [0] * SHARDS  # by shard: the restored states, which have no record of their round
         always, quiescent, terminal = problem.always, problem.quiescent, problem.terminal
         to_decide = always | quiescent | terminal if decided_after is not None else 0
         self._questions = Questions(problem.check, always, quiescent, terminal, to_decide)
@@ -125,20 +124,22 @@ class MemorySearch(Search):
     # Progress
 
     def note_transitions(self) -> None:
-        """Before it begins: note transitions for the state graph, until an edge is skipped or memory gets short."""
+        """Log transitions for the state graph until an edge is skipped or memory runs low. Call it before
+        ``advance``.
+        """
         assert self.transitions == 0
         if searchable_memory() is None:  # otherwise address space is scarce
             with suppress(MemoryError):
                 self.log = EdgeLog(self.shards, self.limit)
 
     def drop_log(self) -> None:
-        """Forget the transitions that have been noted, and note no more."""
+        """Discard the transition log and stop logging."""
         log, self.log = self.log, None
         if log is not None:
             log.close()
 
     def advance(self, seconds: float) -> Status:
-        """Explore for about so many seconds, without Python's lock, and say what it came to so far."""
+        """Explore for about ``seconds``, without holding the GIL, and return the status."""
         end = time.perf_counter() + seconds
         while self._status is Status.RUNNING:
             start = time.perf_counter()
@@ -146,7 +147,7 @@ class MemorySearch(Search):
                 break
             if self._chore is not None:
                 self._go_on_with(self._chore, end)
-            elif any(shard.capacity < shard.states for shard in self.shards):  # an interrupt came at the worst moment
+            elif any(shard.capacity < shard.states for shard in self.shards):  # an interrupt struck during reallocation
                 self._settle(structs.CROWDED)
             elif any(shard.filled < shard.states for shard in self.shards):
                 refill(self, end)
@@ -160,7 +161,6 @@ class MemorySearch(Search):
 
     @property
     def is_making_room(self) -> bool:
-        """Whether it has to make room before it can go on."""
         return self._chore is not None or any(shard.filled < shard.states for shard in self.shards)
 
     @property
@@ -213,7 +213,6 @@ class MemorySearch(Search):
 
     @property
     def fresh(self) -> NDArray[np.int64]:
-        """For each rule, how many states it was the first to lead to."""
         return self._by_rule([shard.fresh for shard in self.shards])
 
     @property
@@ -222,27 +221,23 @@ class MemorySearch(Search):
         levels = (self.depth + 2) * 8 * SHARDS
         skips = self.skip_bytes * self.frontier
         queues = SHARDS * bytes_of_queues(self.control.queue)
-        own = self._fixed + self.tree.memory + self.tree.shape.root_nibbles * self.states // 2
-        return own + skips + queues + self.buckets.memory + rounds + levels
+        stored = self._fixed + self.tree.memory + self.tree.shape.root_nibbles * self.states // 2
+        return stored + skips + queues + self.buckets.memory + rounds + levels
 
     @property
     def skip_bytes(self) -> int:
-        """Bytes, for a state that is not expanded yet, of the mask of the groups whose edges are not followed."""
+        """Bytes per sleep set. Only unexpanded states have one."""
         return self._kinds.skip_bytes
 
     @property
     def first_violation(self) -> list[int]:
-        """For each property, and each that there might be: the first state that violates it, or -1.
-
-        No state is fewer steps away.
-        """
         numbering = self.numbering()
         by_property = np.transpose([shard.violations.first for shard in self.shards])
-        found = [-1] * len(by_property)
-        for one in np.flatnonzero((by_property >= 0).any(axis=1)).tolist():
-            firsts = by_property[one].tolist()
-            found[one] = min(numbering.number(k, state) for k, state in enumerate(firsts) if state >= 0)
-        return found
+        numbers = [-1] * len(by_property)
+        for prop in np.flatnonzero((by_property >= 0).any(axis=1)).tolist():
+            firsts = by_property[prop].tolist()
+            numbers[prop] = min(numbering.number(k, state) for k, state in enumerate(firsts) if state >= 0)
+        return numbers
 
     @property
     def error_state(self) -> int:
@@ -251,16 +246,15 @@ class MemorySearch(Search):
         return min((numbering.number(k, state) for k, state in failed if state >= 0), default=-1)
 
     def new_scratch(self) -> Scratch:
-        """Memory for a thread that looks at states of this search."""
+        """Allocate the buffers with which another thread can query this search."""
         return Scratch.alone(self.words, self._most_nodes, self.fanout)
 
-    # Looking back
+    # Queries
 
     def numbering(self) -> Numbering:
-        """How the states found so far are numbered."""
-        known = self._numbering
-        if known is not None and (known.states, len(known.starts)) == (self.states, self.depth + 3):
-            return known
+        cached = self._numbering
+        if cached is not None and (cached.states, len(cached.starts)) == (self.states, self.depth + 3):
+            return cached
         starts = np.empty((self.depth + 3, SHARDS), np.int64)
         starts[:-2] = self._levels[: (self.depth + 1) * SHARDS].reshape(-1, SHARDS)
         starts[-2] = [shard.fields.level_end for shard in self.shards]
@@ -270,7 +264,7 @@ class MemorySearch(Search):
 
     @property
     def initial_states(self) -> int:
-        """How many initial states there are; they come first."""
+        """Number of initial states, which have the lowest numbers."""
         return int(self.numbering().starts[1].sum())
 
     def state(self, index: int) -> NDArray[np.uint64]:
@@ -299,7 +293,7 @@ class MemorySearch(Search):
             labels.append(int(label[0]))
         return np.stack(states[::-1]), np.array(labels[::-1], np.uint32)
 
-    # Inside
+    # Internals
 
     def _by_rule(self, counts: list[NDArray[np.int64]]) -> NDArray[np.int64]:
         total: NDArray[np.int64] = np.sum(counts, axis=0)[:-1]
@@ -311,7 +305,7 @@ class MemorySearch(Search):
         return words
 
     def _origins(self, shard: int, state: int) -> Iterator[tuple[int, int, int]]:
-        """The states that may have led to a state: a shard, and from where to where."""
+        """Yield the ranges (shard, begin, end) that may contain the parent of a state."""
         if state >= self._given[shard]:
             yield self._origin(shard, state)
             return
@@ -321,22 +315,22 @@ class MemorySearch(Search):
             yield source, int(starts[level, source]), int(starts[level + 1, source])
 
     def _origin(self, shard: int, state: int) -> tuple[int, int, int]:
-        """The shard whose states in a round led to a state first, and these states: from where to where."""
+        """Return the range (shard, begin, end) whose expansion first reached a state, from the records of rounds."""
         rounds = self.control.rounds
         records = self._records[: rounds * SHARDS * (SHARDS + 1)].reshape(rounds, SHARDS, SHARDS + 1)
-        last = bisect_right(records[:, shard, 1], state) - 1
-        source = bisect_right(records[last, shard, 1:], state) - 1
-        begin = int(records[last, source, 0])
-        end = int(records[last + 1, source, 0] if last + 1 < rounds else self.shards[source].fields.begin)
+        round_index = bisect_right(records[:, shard, 1], state) - 1
+        source = bisect_right(records[round_index, shard, 1:], state) - 1
+        begin = int(records[round_index, source, 0])
+        end = int(records[round_index + 1, source, 0] if round_index + 1 < rounds else self.shards[source].fields.begin)
         return source, begin, end
 
     def _reserve(self, rules: int) -> None:
-        """Address space for as much as the limit can ever hold."""
-        most = min(SHARDS * MOST_IN_A_SHARD, max(1 << 12, self.limit // 8))
-        a_round = 1  # states, at least
-        if searchable_memory() is not None:  # leave address space for all else
-            most = min(most, max(1 << 12, self.limit // 42))
-            a_round = 16
+        """Reserve address space for the most states that can fit in the memory limit."""
+        max_states = min(SHARDS * MOST_IN_A_SHARD, max(1 << 12, self.limit // 8))
+        states_per_round = 1
+        if searchable_memory() is not None:  # address space is limited: leave some for everything else
+            max_states = min(max_states, max(1 << 12, self.limit // 42))
+            states_per_round = 16
         while True:
             try:
                 self._shard_memory = reserve(SHARDS * structs.Shard.size, np.int64).reshape(SHARDS, -1)
@@ -348,33 +342,34 @@ class MemorySearch(Search):
                         self.fanout,
                         rules,
                         self._questions.parts,
-                        most,
+                        max_states,
                         MOST_QUEUE,
                     )
                     for memory in self._shard_memory
                 ]
-                self._levels: NDArray[np.int64] = reserve((most // a_round + 2) * SHARDS, np.int64, huge=False)
+                self._levels: NDArray[np.int64] = reserve(
+                    (max_states // states_per_round + 2) * SHARDS, np.int64, huge=False
+                )
                 self._records: NDArray[np.int64] = reserve(
-                    most // a_round * SHARDS * (SHARDS + 1), np.int64, huge=False
+                    max_states // states_per_round * SHARDS * (SHARDS + 1), np.int64, huge=False
                 )
                 break
             except MemoryError:
-                if most < 1 << 16:
+                if max_states < 1 << 16:
                     raise
-                most //= 2
-        self.most, self.most_rounds = most, most // a_round
+                max_states //= 2
+        self.most, self.most_rounds = max_states, max_states // states_per_round
         self.buckets = Buckets(self.limit)
         self.scratch = self.new_scratch()
-        own = bytes_of_scratch(self.words, self.tree.shape.nodes, self.fanout)
-        self._fixed = self._kinds.of.nbytes + SHARDS * own
+        per_shard = bytes_of_scratch(self.words, self.tree.shape.nodes, self.fanout)
+        self._fixed = self._kinds.of.nbytes + SHARDS * per_shard
 
     def _describe(self, step: int) -> None:
-        """Write the description that kernels read."""
-        system = ctypes.CDLL(None)
-        yielding, clock = (
-            ctypes.cast(one, ctypes.c_void_p).value or 0 for one in (system.sched_yield, system.clock_gettime)
+        libc = ctypes.CDLL(None)
+        sched_yield, clock = (
+            ctypes.cast(function, ctypes.c_void_p).value or 0 for function in (libc.sched_yield, libc.clock_gettime)
         )
-        self.control = structs.Control(reserve(structs.Control.size, np.int64))  # at the start of a line of the cache
+        self.control = structs.Control(reserve(structs.Control.size, np.int64))  # aligned to a cache line
         self.control.set(
             step=step,
             questions=self._questions.fields,
@@ -394,7 +389,7 @@ class MemorySearch(Search):
             queue=QUEUE,
             least_queue=QUEUE,
             most_queue=MOST_QUEUE,
-            give_way=yielding,
+            give_way=sched_yield,
             clock=clock,
             clock_id=time.CLOCK_MONOTONIC,
             threads=1,
@@ -402,15 +397,11 @@ class MemorySearch(Search):
         )
 
     def _seed(self, initial: NDArray[np.uint64]) -> None:
-        """Store the initial states."""
         self._store(initial)
         self.begin_level()
 
     def add_level(self, blocks: Iterable[NDArray[np.uint64]]) -> None:
-        """Take states for those that the level found last leads to first, which is not expanded itself any more.
-
-        Nothing is counted. Raises ``MemoryError`` where they do not fit.
-        """
+        """Install ``blocks`` as the next level, without expanding or counting anything. Raises ``MemoryError``."""
         self.leave_level()
         for block in blocks:
             self._store(block)
@@ -418,20 +409,20 @@ class MemorySearch(Search):
         self._given = [shard.states for shard in self.shards]
 
     def leave_level(self) -> None:
-        """Take the states of this level for expanded."""
+        """Mark the current level as expanded."""
         for shard in self.shards:
             shard.fields.expanded = shard.fields.begin = shard.fields.level_end
 
     def _store(self, states: NDArray[np.uint64]) -> None:
-        """Store states of the level that is being found; behind each may stand the kind of the step that led there."""
+        """Add states to the next level. Each row may end with the kind of the incoming step."""
         count, width = states.shape
-        some = np.zeros(min(count, MOST_QUEUE) * width + structs.EIGHT, np.uint64)
-        done = 0
-        while done < count:
+        buffer = np.zeros(min(count, MOST_QUEUE) * width + structs.EIGHT, np.uint64)
+        stored = 0
+        while stored < count:
             self._seed_room(count)
-            wanted = states[done : done + MOST_QUEUE]
-            some[: wanted.size] = wanted.ravel()
-            done += self.kernels.seed(self.control, some, len(wanted), width)
+            chunk = states[stored : stored + MOST_QUEUE]
+            buffer[: chunk.size] = chunk.ravel()
+            stored += self.kernels.seed(self.control, buffer, len(chunk), width)
             for shard in self.shards:
                 shard.fields.done = structs.TO_ABSORB
             self._seed_room(count)
@@ -440,7 +431,7 @@ class MemorySearch(Search):
                 shard.filled = shard.states
 
     def begin_level(self) -> None:
-        """Go on to the states that were stored last."""
+        """Make the newest states the current level."""
         self.kernels.begin_level(self.control)
         done(make_room(self))
 
@@ -452,11 +443,10 @@ class MemorySearch(Search):
 
     @property
     def workers(self) -> int:
-        """How many threads there is work for."""
         return self.team.size if self.states >= FOR_ALL_THREADS else 1
 
     def _explore(self, start: float, end: float) -> None:
-        """Let the threads explore until a time, or until something has to be done first."""
+        """Run the kernels until the time ``end``, or until maintenance is needed."""
         before = self.transitions
         if self._footprints is not None and before >= COMMUTING_AFTER:
             self._let_commute(self._footprints())
@@ -470,22 +460,21 @@ class MemorySearch(Search):
         self._forget_skips()
         self._settle(reason)
 
-    def _go_on_with(self, chore: Chore, end: float) -> None:
-        """Go on with what has to be done first, until a time. If interrupted, it is begun anew when it is missed."""
+    def _go_on_with(self, task: Chore, end: float) -> None:
+        """Run ``task`` until the time ``end``. If an interrupt abandons it, it restarts when it is next needed."""
         self._chore = None
         while True:
             try:
-                next(chore)
+                next(task)
             except StopIteration as outcome:
                 if not outcome.value:
                     self._status = Status.OUT_OF_MEMORY
                 return
             if time.perf_counter() >= end:
                 break
-        self._chore = chore
+        self._chore = task
 
     def _run(self) -> int:
-        """Let the threads explore, as many as are worth it."""
         threads = self.workers
         self.control.threads = threads
         self.control.abort = self.control.arrived = self.control.next_shard = 0
@@ -502,20 +491,18 @@ class MemorySearch(Search):
                 shard.filled = shard.states
 
     def _let_commute(self, footprints: Sequence[Footprint]) -> None:
-        """Skip edges from now on."""
-        self._kinds.learn(footprints)  # masks so far have no bits, in whatever number of bytes
+        self._kinds.learn(footprints)  # all existing sleep sets are empty, so their size may change
         self.control.skip_bytes = self._kinds.skip_bytes
         self._footprints = None
 
     def _forget_skips(self) -> None:
-        """Give the memory back of what is known of states that have been expanded."""
+        """Free the sleep sets of expanded states."""
         for shard in self.shards:
             expanded = shard.fields.expanded
             release(shard.skips, self.skip_bytes * shard.forgotten, self.skip_bytes * expanded)
             shard.forgotten = expanded
 
     def _settle(self, reason: int) -> None:
-        """Do what the kernels came back for."""
         final = {
             structs.FINISHED: Status.DONE,
             structs.FAILED: Status.MODEL_ERROR,

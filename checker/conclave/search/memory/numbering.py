@@ -1,4 +1,4 @@
-"""How states are numbered: level by level, in each level shard by shard, in each shard as they were found."""
+"""Global state numbers: states are ordered by level, then by shard, then by discovery."""
 
 from __future__ import annotations
 
@@ -9,7 +9,10 @@ from numpy.typing import NDArray
 
 
 class Numbering:
-    """starts: (levels + 1, shards): the first state of each level in each shard; at the end how many there are."""
+    """Converts between global numbers and per-shard IDs.
+
+    starts: shape (levels + 1, shards); the first ID of each level in each shard, and finally the totals.
+    """
 
     def __init__(self, starts: NDArray[np.int64]) -> None:
         self.starts = starts
@@ -17,26 +20,24 @@ class Numbering:
         sizes = np.diff(starts, axis=0)
         before = np.cumsum(sizes, axis=1) - sizes
         self.shifts: NDArray[np.int64] = self._firsts[:-1, None] + before - starts[:-1]
-        """(levels, shards): what is added to a state of a shard for its number."""
+        """By level and shard, the offset from an ID to the global number."""
 
     @property
     def states(self) -> int:
-        """How many states there are."""
         return int(self._firsts[-1])
 
     def number(self, shard: int, state: int) -> int:
-        """The number of a state of a shard."""
         level = bisect_right(self.starts[:-1, shard], state) - 1
         return state + int(self.shifts[level, shard])
 
     def level(self, number: int) -> int:
-        """The level of a state. Raises ``IndexError`` for a number that no state has."""
+        """Return the level of a state. Raises ``IndexError`` if there is no such state."""
         if not 0 <= number < self.states:
             raise IndexError(f"there is no state {number} among {self.states}")
         return bisect_right(self._firsts[:-1], number) - 1
 
     def place(self, number: int) -> tuple[int, int]:
-        """The shard of a state, and which of its states it is."""
+        """Return the shard of a state and its ID there."""
         level = self.level(number)
         shard = bisect_right(self.starts[level] + self.shifts[level], number) - 1
         return shard, number - int(self.shifts[level, shard])

@@ -1,4 +1,4 @@
-"""What is asked of states, and what was violated, as kernels read and write it: any number of properties."""
+"""Python views of the structs with which kernels check any number of properties and record violations."""
 
 from __future__ import annotations
 
@@ -14,16 +14,17 @@ from conclave.native.kernels.structs import PER_CHECK
 
 
 def situations(rules: Sequence[Rule]) -> NDArray[np.uint8]:
-    """For each rule the situation (see ``structs``) of a state that has steps of this rule only."""
-    asked = [[is_asked_beside(rule, scope) for scope in (Scope.QUIESCENT, Scope.STUCK)] for rule in rules]
-    return np.array([sum(scopes) for scopes in asked], np.uint8)
+    """Return, by rule, the situation (see ``structs``) of a state in which only that rule is enabled."""
+    in_scope = [[is_asked_beside(rule, scope) for scope in (Scope.QUIESCENT, Scope.STUCK)] for rule in rules]
+    return np.array([sum(scopes) for scopes in in_scope], np.uint8)
 
 
 class Questions:
-    """check: address of ``uint64 check(const uint64* state, uint64 part)``, a bit for each property of a part.
+    """The check function of a model, with bit masks of properties.
 
-    always, quiescent, terminal: masks of the properties asked in every state, in those without steps but faults, and in
-    those without any. to_decide: the search may end when these are violated.
+    check: address of ``uint64 check(const uint64* state, uint64 part)``, which returns a bit per property.
+    always, quiescent, terminal: the properties to check in all, in quiescent and in terminal states.
+    to_decide: the search may stop once these are violated.
     """
 
     def __init__(self, check: int, always: int, quiescent: int, terminal: int, to_decide: int = 0) -> None:
@@ -34,7 +35,7 @@ class Questions:
 
 
 class Violations:
-    """The first state that violates each property, as far as is known."""
+    """The first known violating state of each property."""
 
     def __init__(self, parts: int) -> None:
         self.rows = np.zeros((parts, structs.Violations.size), np.int64)
@@ -42,23 +43,20 @@ class Violations:
         self.clear()
 
     def clear(self) -> None:
-        """Know of none."""
         self.rows[:] = -1
         for part in self._parts:
             part.found = 0
 
-    def note(self, one: int, state: int) -> None:
-        """Let a state be the first to violate a property."""
-        part, bit = self._parts[one // PER_CHECK], one % PER_CHECK
+    def note(self, prop: int, state: int) -> None:
+        part, bit = self._parts[prop // PER_CHECK], prop % PER_CHECK
         part.found |= 1 << bit
         part.first[bit] = state
 
     @property
     def first(self) -> NDArray[np.int64]:
-        """For each property the first state that violates it, or -1."""
+        """By property, the first violating state, or -1."""
         return np.concatenate([part.first for part in self._parts])
 
 
 def _parts_of(mask: int, parts: int) -> Iterator[int]:
-    """A mask of properties by the part."""
     return (mask >> PER_CHECK * part & (1 << PER_CHECK) - 1 for part in range(parts))

@@ -1,4 +1,4 @@
-"""Memory that a thread needs to expand states: some states, their successors, and what is known of these."""
+"""The buffers in which a thread expands a batch of states."""
 
 from __future__ import annotations
 
@@ -10,10 +10,10 @@ from conclave.search.memory.memory import reserve_words
 
 
 class Scratch:
-    """Arrays, with their addresses in ``fields``.
+    """Owns the arrays whose addresses are in ``fields``.
 
-    words: of a state. nodes: of its tree, at most. fanout: the most successors of a state. queue: entries in each
-    queue, about.
+    nodes: maximum number of tree nodes.
+    queue: approximate number of entries per queue.
     """
 
     def __init__(self, fields: structs.Scratch, words: int, nodes: int, fanout: int, queue: int) -> None:
@@ -38,26 +38,25 @@ class Scratch:
 
     @classmethod
     def alone(cls, words: int, nodes: int, fanout: int) -> Scratch:
-        """Scratch memory that belongs to no shard, with room in its queues for no more than a batch."""
+        """Allocate buffers outside any shard, whose queues hold only one batch."""
         return cls(structs.Scratch.new(), words, nodes, fanout, 0)
 
     def queue(self, k: int) -> NDArray[np.uint64]:
-        """The queue to a shard: a root and a kind for each entry."""
+        """Return the queue to shard ``k``: a root and a kind per entry."""
         return self._queues[k]
 
     def forget(self) -> None:
-        """Forget what was restored before: the states are going over to another tree."""
+        """Discard cached and reserved row IDs when the tree is replaced."""
         self._arrays["numbers"][:] = 0
         self._arrays["stocks"][:] = 0
 
 
 def bytes_of_queues(entries: int) -> int:
-    """Memory of so many entries in queues."""
     return structs.Queued.bytes * entries
 
 
 def bytes_of_scratch(words: int, nodes: int, fanout: int) -> int:
-    """Memory of one beside its queues, about."""
+    """Estimate the size of the buffers, excluding queues."""
     per_successor = 8 * (2 * words + nodes) + structs.Record.bytes + structs.Job.bytes * nodes
     per_state = 8 * (words + structs.EIGHT + 2 * nodes)
     return (fanout + structs.LOOK_UPS) * per_successor + structs.BATCH * per_state

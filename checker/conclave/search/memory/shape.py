@@ -1,4 +1,4 @@
-"""How the words of a state are cut into the leaves of a tree, and what its root names."""
+"""The shape of a compression tree: how words are grouped into leaves, and how the root is laid out."""
 
 from __future__ import annotations
 
@@ -7,21 +7,21 @@ from dataclasses import dataclass
 
 ROOT_BITS = 64
 NUMBER_BITS = 32
-"""Bits of the number of a row, at most."""
 
 LEAF_WORDS = 8
-"""Words of a leaf, unless the words are chosen with care, or there would be too many leaves."""
+"""Words per leaf in the default shape, unless that gives too many leaves."""
 
 MOST_LEAVES = 64
-"""As many as there are bits in a mask."""
+"""A set of leaves must fit in one word."""
 
 
 @dataclass(frozen=True)
 class Shape:
-    """Nodes are numbered: the leaves, then the pairs, each of which joins two nodes that come before it.
+    """A forest whose nodes are numbered leaves first, children before parents. It is empty for single-word states.
 
-    leaves: the words of each. pairs: the nodes that each is made of. tops: all nodes that are in no pair, and how many
-    bits of the root each has. A state of one word has no nodes: it is its own root.
+    leaves: the word indices of each leaf.
+    pairs: the two children of each inner node.
+    tops: each node without a parent, with the width of its row ID in the root.
     """
 
     leaves: tuple[tuple[int, ...], ...]
@@ -30,7 +30,6 @@ class Shape:
 
     @property
     def root_nibbles(self) -> int:
-        """What a root takes, in units of four bits."""
         return nibbles_of_root(self.tops) if self.tops else ROOT_BITS // 4
 
     def __post_init__(self) -> None:
@@ -43,25 +42,20 @@ class Shape:
 
     @property
     def nodes(self) -> int:
-        """How many nodes there are."""
         return len(self.leaves) + len(self.pairs)
 
     @property
     def words(self) -> int:
-        """Words of a state; 0 if it is a single word, which is in no leaf."""
+        """Words per state; 0 for single-word states, which have no leaves."""
         return sum(map(len, self.leaves))
 
 
 def nibbles_of_root(tops: Sequence[tuple[int, int]]) -> int:
-    """What a root takes that has so many bits for each node, in units of four bits."""
     return max(1, -(-sum(bits for _, bits in tops) // 4))
 
 
 def plain_shape(words: int) -> Shape:
-    """The words of a state in their order, in leaves of eight or a little more, joined until two nodes are left.
-
-    Their numbers have half of the root each, so that it is never too narrow.
-    """
+    """Return a balanced tree over consecutive words. Its two tops get 32 bits each, so the root never overflows."""
     if words == 1:
         return Shape((), (), ())
     leaves = 2
@@ -71,10 +65,10 @@ def plain_shape(words: int) -> Shape:
     pairs: list[tuple[int, int]] = []
     level = list(range(leaves))
     while len(level) > 2:
-        above = []
+        parents = []
         for left, right in zip(level[::2], level[1::2], strict=True):
-            above.append(leaves + len(pairs))
+            parents.append(leaves + len(pairs))
             pairs.append((left, right))
-        level = above
-    cut = tuple(tuple(range(ends[k], ends[k + 1])) for k in range(leaves))
-    return Shape(cut, tuple(pairs), tuple((node, NUMBER_BITS) for node in level))
+        level = parents
+    leaf_words = tuple(tuple(range(ends[k], ends[k + 1])) for k in range(leaves))
+    return Shape(leaf_words, tuple(pairs), tuple((node, NUMBER_BITS) for node in level))

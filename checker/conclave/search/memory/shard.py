@@ -1,7 +1,7 @@
-"""A shard: the states that a part of all hashes belongs to, and what it takes to expand and to find them.
+"""A shard: one hash partition of the visited set, with the buffers to expand its states.
 
-The words of a state tell its shard, and within the shard it is found by its root. So the order in which states are
-found depends neither on threads nor on how states are folded.
+The words of a state select its shard, and its root identifies it there. The order of discovery thus depends neither on
+the threads nor on the shape of the tree.
 """
 
 from __future__ import annotations
@@ -16,15 +16,13 @@ from conclave.search.memory.questions import Violations
 from conclave.search.memory.scratch import Scratch
 
 _AHEAD = 16
-"""Roots, and bytes of masks, that may be read, but not used, behind the last one."""
+"""Elements after the last root or sleep set that kernels may read but do not use."""
 
 
 class Shard:
-    """Its description for kernels, and the arrays that it names.
+    """Owns the arrays whose addresses are in ``fields``. Raises ``MemoryError`` without address space.
 
-    words: of a state. nodes: of its tree, at most. parts: of what is asked. most: states that it may ever have. queue:
-    successors in a round, about.
-    Raises ``MemoryError`` where there is no address space.
+    parts: number of parts of the properties. ``nodes`` and ``queue`` are as for ``ScratchBuffers``.
     """
 
     def __init__(
@@ -35,66 +33,58 @@ class Shard:
         fanout: int,
         rules: int,
         parts: int,
-        most: int,
+        max_states: int,
         queue: int,
     ) -> None:
         self.fields = fields
-        self.roots: NDArray[np.uint64] = reserve(most + _AHEAD, np.uint64)
-        self.skips: NDArray[np.uint8] = reserve(MOST_SKIP_BYTES * most + _AHEAD, np.uint8, huge=False)
+        self.roots: NDArray[np.uint64] = reserve(max_states + _AHEAD, np.uint64)
+        self.skips: NDArray[np.uint8] = reserve(MOST_SKIP_BYTES * max_states + _AHEAD, np.uint8, huge=False)
         self.violations = Violations(parts)
-        counts: NDArray[np.int64] = reserve(3 * (rules + 1), np.int64)  # on lines of the cache that no other shard has
+        counts: NDArray[np.int64] = reserve(3 * (rules + 1), np.int64)  # shares no cache line with other shards
         self.taken, self.enabled, self.fresh = counts.reshape(3, -1)
         self.scratch = Scratch(fields, words, nodes, fanout, queue)
         self.mark = np.zeros(3 + 3 * (rules + 1), np.int64)
-        """Transitions, terminal and quiescent states, then taken, enabled and fresh, as of the start of the level."""
+        """At the start of the level: transitions, terminal and quiescent states, then taken, enabled and fresh."""
         fields.set(roots=self.roots, skips=self.skips, violations=self.violations.rows, mark=self.mark, error=-1)
         fields.set(taken=self.taken, enabled=self.enabled, fresh=self.fresh)
         self.forgotten = 0
-        """States whose skips have been given back."""
+        """Number of states whose sleep sets have been freed."""
         self.filled = 0
-        """States that are in the buckets: all of them, unless the buckets are being filled again; -1 before that, as
-        long as there may be others in them."""
+        """Number of states in the buckets: all, except during rehashing; -1 if the buckets must be cleared first."""
 
     @property
     def states(self) -> int:
-        """States stored."""
         return self.fields.states
 
     @property
     def capacity(self) -> int:
-        """States that the buckets may hold."""
         return self.fields.capacity
 
     def renew_roots(self, roots: NDArray[np.uint64]) -> None:
-        """Other roots for the same states."""
         self.roots = roots
         self.fields.set(roots=roots)
 
     def queued(self, shards: int) -> tuple[NDArray[np.uint64], list[NDArray[np.uint64]]]:
-        """The roots in the queues of this shard, and the places of these roots in each queue."""
-        places_of_roots = [self.scratch.queue(k)[: 2 * self.fields.lengths[k] : 2] for k in range(shards)]
-        return np.concatenate(places_of_roots), places_of_roots
+        """Return a copy of the queued roots, and a view of them in each queue."""
+        views = [self.scratch.queue(k)[: 2 * self.fields.lengths[k] : 2] for k in range(shards)]
+        return np.concatenate(views), views
 
-    def requeue(self, where: list[NDArray[np.uint64]], roots: NDArray[np.uint64]) -> None:
-        """Put other roots in the place of those that ``queued`` told of."""
+    def requeue(self, views: list[NDArray[np.uint64]], roots: NDArray[np.uint64]) -> None:
+        """Overwrite the roots in the views that ``queued`` returned."""
         begin = 0
-        for part in where:
-            part[:] = roots[begin : begin + part.size]
-            begin += part.size
+        for view in views:
+            view[:] = roots[begin : begin + view.size]
+            begin += view.size
 
     def give_up_buckets(self) -> None:
-        """Have none, for the moment."""
         self.filled = -1
         self.fields.capacity = self.fields.total = 0
 
     def soil_buckets(self) -> None:
-        """Have the buckets emptied, and filled anew."""
+        """Mark the buckets to be cleared and rebuilt."""
         self.fields.soiled = self.fields.buckets + structs.LINE * self.fields.total
         self.filled = -1
 
-    def take_buckets(self, address: int, count: int, capacity: int, slots: int, soiled: int) -> None:
-        """Have so many buckets at an address, with so many slots each, for so many states.
-
-        soiled: the address up to which there may be something in them.
-        """
-        self.fields.set(soiled=soiled, buckets=address, total=count, slots=slots, capacity=capacity)
+    def take_buckets(self, address: int, count: int, capacity: int, slots: int, dirty_end: int) -> None:
+        """Use ``count`` buckets at ``address``, which may hold stale data up to ``dirty_end``."""
+        self.fields.set(soiled=dirty_end, buckets=address, total=count, slots=slots, capacity=capacity)

@@ -1,24 +1,22 @@
-"""Which steps commute, so that a search need not follow both ways round.
+"""Sleep sets: finds the steps that commute, so that the search need not follow both orders.
 
-Say that x *may go before* y if, wherever y is possible and x is possible after it, x is possible at first, too, then
-y, and both orders lead to the same state. Two steps may go before each other if neither changes a cell that the other
-reads or changes. A queue may be shared if all that x does with it is to put messages at its tail, and all that y does
-is to take the head, which must be there: x neither makes y possible, nor changes which message y finds. The other way
-round this does not hold, since the message that x takes may be the one that y has put there. (Whether there is room
-for what x puts there may depend on y. But where there is not, the model is at fault, and the search has ended before.)
+A step x *left-commutes* with y if, whenever y and then x can be taken, x and then y can be taken too, and lead to the
+same state. Two steps left-commute with each other if neither writes a cell that the other reads or writes. They may
+also share a queue if x only appends to it and y only removes its head, which must exist: x neither enables y nor
+changes the message that y receives. The converse fails, since x might receive the message that y sent. (Whether the
+queue has space for x may depend on y. But an overflow is a model error, which would have ended the search earlier.)
 
-Say that steps are in some fixed order, that x < y, x may go before y, and that y has led from a state of level k - 1
-to a state u of level k. If x is possible in u, then where it leads to, y leads to from elsewhere on level k. So the
-search does not look up where x leads to: it *skips* that edge, which it counts like any other.
+Fix an order on the steps. Suppose that x < y, x left-commutes with y, and y leads from a state of level k - 1 to a
+state u of level k. If x is enabled in u, then y leads to its target from another state of level k. The search therefore
+*skips* that edge: it counts the edge, but does not look up its target.
 
-Nothing is lost. Let t be a state of level k + 1, and take, of all edges to t from states of level k, one with the
-last step x. Were it skipped, then by the rule above another edge from level k with a later step would lead to t. So
-every state is found, on its level, which is all that a search in breadth needs. (These are the sleep sets of P.
-Godefroid, *Partial-Order Methods for the Verification of Concurrent Systems*, LNCS 1032, 1996, in a form for
-breadth-first search in which no state is ever visited twice.)
+No state is lost. Let t be a state of level k + 1, and among the edges from level k to t take one with the greatest step
+x. If it were skipped, an edge with a greater step would lead from level k to t. So every state is found at its own
+level, which is all that breadth-first search requires. (These are the sleep sets of P. Godefroid, *Partial-Order
+Methods for the Verification of Concurrent Systems*, LNCS 1032, 1996, in a form for breadth-first search that visits no
+state twice.)
 
-The order is free. An edge is skipped if a step comes later that it may go before, so that a good order has many such
-pairs.
+Any order is sound. A good one has many pairs x < y in which x left-commutes with y.
 """
 
 from __future__ import annotations
@@ -37,15 +35,15 @@ from conclave.compiler.system import Instance, TransitionSystem
 from conclave.native.kernels.structs import MOST_GROUPS
 
 MOST_TOLD_APART = 256
-"""Footprints that are looked at one by one: the time that this takes grows with their square."""
+"""Beyond this number, adjacent footprints are merged, since grouping takes quadratic time."""
 
 
 @dataclass(frozen=True)
 class Footprint:
-    """Some labels, from ``first`` on, with masks of the cells that their steps may read and change.
+    """Masks of the cells that the steps with ``count`` labels from ``first`` on may read and write.
 
-    pushes: queues at whose tails they put messages, without doing anything else with these. pops: queues of which they
-    take the heads, which must be there, without doing anything else with these.
+    pushes: the queues that they only append to.
+    pops: the queues from which they only remove the head, which must exist.
     """
 
     first: int
@@ -55,30 +53,31 @@ class Footprint:
     pushes: int = 0
     pops: int = 0
 
-    def may_go_first(self, later: Footprint) -> bool:
-        """Whether a step of this one that is possible after one of the other can go before it, to the same state."""
-        shared = self.writes & (later.reads | later.writes) | later.writes & (self.reads | self.writes)
-        return not shared & ~(self.pushes & later.pops)
+    def may_go_first(self, other: Footprint) -> bool:
+        """Return whether these steps left-commute with those of ``other``."""
+        shared = self.writes & (other.reads | other.writes) | other.writes & (self.reads | self.writes)
+        return not shared & ~(self.pushes & other.pops)
 
-    def with_(self, next_one: Footprint) -> Footprint:
-        """Both as one: what can be said of the steps of either."""
-        no_push = (self.reads | self.writes) & ~self.pushes | (next_one.reads | next_one.writes) & ~next_one.pushes
-        no_pop = (self.reads | self.writes) & ~self.pops | (next_one.reads | next_one.writes) & ~next_one.pops
+    def with_(self, other: Footprint) -> Footprint:
+        """Return a footprint that covers these labels and the following ones of ``other``."""
+        no_push = (self.reads | self.writes) & ~self.pushes | (other.reads | other.writes) & ~other.pushes
+        no_pop = (self.reads | self.writes) & ~self.pops | (other.reads | other.writes) & ~other.pops
         return Footprint(
             self.first,
-            next_one.first + next_one.count - self.first,
-            self.reads | next_one.reads,
-            self.writes | next_one.writes,
-            (self.pushes | next_one.pushes) & ~no_push,
-            (self.pops | next_one.pops) & ~no_pop,
+            other.first + other.count - self.first,
+            self.reads | other.reads,
+            self.writes | other.writes,
+            (self.pushes | other.pushes) & ~no_push,
+            (self.pops | other.pops) & ~no_pop,
         )
 
 
 @dataclass(frozen=True)
 class Commuting:
-    """Footprints in groups that are ordered; those groups that are in a mask have the lowest numbers.
+    """An ordered grouping of footprints. Groups that occur in some sleep set have the lowest numbers.
 
-    group: by footprint, its group. below: by group, a mask of the groups that come, and may go, before it.
+    group: the group of each footprint.
+    sleep_sets: by group, a mask of the earlier groups that left-commute with it.
     """
 
     group: tuple[int, ...]
@@ -86,29 +85,27 @@ class Commuting:
 
 
 def footprints_of(system: TransitionSystem) -> list[Footprint]:
-    """What the steps of a system read and change, by label."""
     by_first = {instance.label: instance for instance in system.instances}
     return [
         _footprint(by_first[block.first], block.first, block.count)
         for block in system.blocks
-        if block.first in by_first  # or it can never be enabled
+        if block.first in by_first  # otherwise it is never enabled
     ]
 
 
 def _footprint(instance: Instance, first: int, count: int) -> Footprint:
     keep_going()
-    decisive = [instance.guard, *([] if instance.message_code is None else [instance.message_code])]
-    looked = all_below([*decisive, instance.fault, *instance.updates.values()])
+    conditions = [instance.guard, *([] if instance.message_code is None else [instance.message_code])]
+    all_terms = all_below([*conditions, instance.fault, *instance.updates.values()])
     queues = {cell: update for cell, update in instance.updates.items() if update.kind is Kind.FIFO}
     popped = {cell for cell, update in queues.items() if update.op is Op.POP and cell_of(update.args[0]) == cell}
-    others = [*decisive, instance.fault, *(u for cell, u in instance.updates.items() if cell not in popped)]
-    pops = _mask(popped & _demanded(instance.guard) - _looked_into(others, looked)) if popped else 0
-    pushes = _only_pushed(queues, [*decisive, *(u for cell, u in instance.updates.items() if cell not in queues)])
-    return Footprint(first, count, _cells(looked), _mask(instance.updates), pushes, pops)
+    other_exprs = [*conditions, instance.fault, *(u for cell, u in instance.updates.items() if cell not in popped)]
+    pops = _mask(popped & _demanded(instance.guard) - _looked_into(other_exprs, all_terms)) if popped else 0
+    pushes = _only_pushed(queues, [*conditions, *(u for cell, u in instance.updates.items() if cell not in queues)])
+    return Footprint(first, count, _cells(all_terms), _mask(instance.updates), pushes, pops)
 
 
 def _cells(expressions: Iterable[Expr]) -> int:
-    """A mask of the cells among expressions."""
     return _mask({cell for expr in expressions if not expr.args and (cell := cell_of(expr)) is not None})
 
 
@@ -116,44 +113,40 @@ def _mask(cells: Iterable[int]) -> int:
     return sum(1 << cell for cell in cells)
 
 
-def _only_pushed(queues: Mapping[int, Expr], others: Sequence[Expr]) -> int:
-    """The queues with which a step does nothing but put messages at their tails, if there is room for them.
-
-    others: what decides on the step, and its changes of other cells.
-    """
-    ends = {cell: _what_is_pushed(cell, update) for cell, update in queues.items()}
-    pushed = _mask(cell for cell, end in ends.items() if end is not None)
+def _only_pushed(queues: Mapping[int, Expr], other_exprs: Sequence[Expr]) -> int:
+    """Return a mask of the queues that a step only appends to. ``other_exprs`` are its guard and other updates."""
+    appended = {cell: _what_is_pushed(cell, update) for cell, update in queues.items()}
+    pushed = _mask(cell for cell, exprs in appended.items() if exprs is not None)
     if not pushed:
         return 0
-    looked = [expr for cell, end in ends.items() for expr in ([queues[cell]] if end is None else end)]
-    return pushed & ~_cells(all_below([*others, *looked]))
+    inspected = [expr for cell, exprs in appended.items() for expr in ([queues[cell]] if exprs is None else exprs)]
+    return pushed & ~_cells(all_below([*other_exprs, *inspected]))
 
 
 def _what_is_pushed(cell: int, update: Expr) -> list[Expr] | None:
-    """The messages that an update puts at the tail of a queue, and what it depends on; None if it does more."""
-    found: list[Expr] = []
-    waiting = [update]
-    while waiting:
-        queue = waiting.pop()
+    """Return the messages that ``update`` appends and their conditions, or None if it does more than append."""
+    terms: list[Expr] = []
+    stack = [update]
+    while stack:
+        queue = stack.pop()
         if queue.op is Op.PUSH:
-            waiting.append(queue.args[0])
-            found.append(queue.args[1])
+            stack.append(queue.args[0])
+            terms.append(queue.args[1])
         elif queue.op is Op.ITE:
-            found.append(queue.args[0])
-            waiting += queue.args[1:]
+            terms.append(queue.args[0])
+            stack += queue.args[1:]
         elif cell_of(queue) != cell:
             return None
-    return found
+    return terms
 
 
 def _demanded(guard: Expr) -> set[int]:
-    """The queues that a step demands not to be empty."""
     conditions = guard.args if guard.op is Op.AND else (guard,)
     return {queue for condition in conditions if (queue := _not_empty(condition)) is not None}
 
 
 def _not_empty(condition: Expr) -> int | None:
-    """The queue that a condition says is not empty, if that is what it says."""
+    """Return the cell q if ``condition`` has the form ``0 < length(q)``."""
     if condition.op is Op.LT and _is_zero(condition.args[0]) and condition.args[1].op is Op.LENGTH:
         return cell_of(condition.args[1].args[0])
     return None
@@ -163,28 +156,25 @@ def _is_zero(expr: Expr) -> bool:
     return expr.is_const and expr.data == 0
 
 
-def _looked_into(roots: Iterable[Expr], below: Iterable[Expr]) -> set[int]:
-    """The queues of which more is asked than whether they are empty and what their heads are.
+def _looked_into(roots: Iterable[Expr], subterms: Iterable[Expr]) -> set[int]:
+    """Return the queues of which ``roots`` use more than the head and whether they are empty.
 
-    below: all expressions that the roots are made of, and what the queues become that are popped.
+    subterms: all subterms of ``roots``, and the new values of the popped queues.
     """
-    fifo, length, pop = Op.FIFO_CELL, Op.LENGTH, Op.POP  # to look up a member of an enum takes a while
+    fifo, length, pop = Op.FIFO_CELL, Op.LENGTH, Op.POP  # enum lookups are slow
     uses = [
         (expr, k)
-        for expr in below
+        for expr in subterms
         for k, arg in enumerate(expr.args)
         if arg.op is fifo or arg.op is length or arg.op is pop
     ]
-    found = {_queue_in(root) for root in roots}
-    found.update(_queue_in(expr.args[k]) for expr, k in uses if not _is_harmless(expr, k))
-    return {cell for cell in found if cell is not None}
+    cells = {_queue_in(root) for root in roots}
+    cells.update(_queue_in(expr.args[k]) for expr, k in uses if not _is_harmless(expr, k))
+    return {cell for cell in cells if cell is not None}
 
 
 def _is_harmless(expr: Expr, k: int) -> bool:
-    """Whether an expression does no more with its k-th argument than to ask for the head, or whether there is one.
-
-    Or whether what it does is seen in what it is an argument of.
-    """
+    """Return whether ``expr`` reads only the head or the emptiness of argument ``k``, or is judged by its parent."""
     if expr.op is Op.LENGTH or expr.op is Op.POP:
         return expr.args[0].op is Op.FIFO_CELL
     is_head = k == 0 and expr.op is Op.ITEM and expr.args[0].op is Op.FIFO_CELL and _is_zero(expr.args[1])
@@ -192,42 +182,42 @@ def _is_harmless(expr: Expr, k: int) -> bool:
 
 
 def _queue_in(expr: Expr) -> int | None:
-    """The cell of a queue, if an expression is the queue, or its length, or the queue without its head."""
+    """Return the cell q if ``expr`` is q, its length, or q without its head."""
     queue = expr.args[0] if expr.op is Op.LENGTH or expr.op is Op.POP else expr
     return cell_of(queue) if queue.op is Op.FIFO_CELL else None
 
 
 def commuting(footprints: Sequence[Footprint]) -> Commuting:
-    """Groups of footprints, no more than ``MOST_GROUPS``, in an order that lets many edges be skipped.
+    """Form at most ``MAX_GROUPS`` groups, in an order that lets many edges be skipped.
 
-    Masks of groups are kept for many states, so that they are to have few bits. Where there are very many footprints,
-    those next to each other count as one from the start.
+    Sleep sets are stored for many states, so groups are numbered to keep the masks short.
     """
     size = max(1, -(-len(footprints) // MOST_TOLD_APART))
-    apart = [reduce(Footprint.with_, footprints[k : k + size]) for k in range(0, len(footprints), size)]
+    merged = [reduce(Footprint.with_, footprints[k : k + size]) for k in range(0, len(footprints), size)]
     before = [
-        _mask(j for j, other in enumerate(apart) if j != k and other.may_go_first(one)) for k, one in enumerate(apart)
+        _mask(j for j, earlier in enumerate(merged) if j != k and earlier.may_go_first(footprint))
+        for k, footprint in enumerate(merged)
     ]
     groups = _order(_grouped(before, _transposed(before)))
-    below = [[j for j in range(k) if groups[j].may_go_first(one)] for k, one in enumerate(groups)]
-    in_masks = set(chain.from_iterable(below))
-    places = sorted(range(len(groups)), key=lambda k: (k not in in_masks, k))
-    number = {place: k for k, place in enumerate(places)}
-    group = [0] * len(apart)
-    for place, one in enumerate(groups):
-        for member in _bits(one.members):
-            group[member] = number[place]
-    of_all = tuple(group[k // size] for k in range(len(footprints)))
-    return Commuting(of_all, tuple(_mask(number[j] for j in below[place]) for place in places))
+    sleep_sets = [[j for j in range(k) if groups[j].may_go_first(later)] for k, later in enumerate(groups)]
+    in_masks = set(chain.from_iterable(sleep_sets))
+    positions = sorted(range(len(groups)), key=lambda k: (k not in in_masks, k))
+    number = {position: k for k, position in enumerate(positions)}
+    group = [0] * len(merged)
+    for position, chosen in enumerate(groups):
+        for member in _bits(chosen.members):
+            group[member] = number[position]
+    by_footprint = tuple(group[k // size] for k in range(len(footprints)))
+    return Commuting(by_footprint, tuple(_mask(number[j] for j in sleep_sets[position]) for position in positions))
 
 
 def _transposed(masks: Sequence[int]) -> list[int]:
-    """For each place, a mask of the masks that have its bit."""
+    """Transpose a square bit matrix."""
     return [_mask(j for j, mask in enumerate(masks) if mask >> k & 1) for k in range(len(masks))]
 
 
 def _bits(mask: int) -> Iterator[int]:
-    """The places of the bits that are set, ascending."""
+    """Yield the positions of the set bits in ascending order."""
     while mask:
         yield (mask & -mask).bit_length() - 1
         mask &= mask - 1
@@ -235,25 +225,27 @@ def _bits(mask: int) -> Iterator[int]:
 
 @dataclass(frozen=True)
 class _Group:
-    """Masks of footprints: some of them, those that may go before all of these, and those that may go after."""
+    """Masks of footprints: the members, those that left-commute with all members, and those that all members
+    left-commute with.
+    """
 
     members: int
     before: int
     after: int
 
-    def may_go_first(self, later: _Group) -> bool:
-        return not later.members & ~self.after
+    def may_go_first(self, other: _Group) -> bool:
+        return not other.members & ~self.after
 
     def with_(self, other: _Group) -> _Group:
         return _Group(self.members | other.members, self.before & other.before, self.after & other.after)
 
     def loss(self, other: _Group) -> int:
-        """In how many ways footprints would no longer be known to commute if both were one group."""
+        """Return how many commutation facts a merge with ``other`` would lose."""
         return (self.before ^ other.before).bit_count() + (self.after ^ other.after).bit_count()
 
 
 def _grouped(before: Sequence[int], after: Sequence[int]) -> list[_Group]:
-    """Pairs of groups joined, those first that lose least by it, until there are few enough."""
+    """Greedily merge the two groups with the smallest loss until at most ``MAX_GROUPS`` remain."""
     groups = [_Group(1 << k, *masks) for k, masks in enumerate(zip(before, after, strict=True))]
     if len(groups) <= MOST_GROUPS:
         return groups
@@ -268,43 +260,43 @@ def _grouped(before: Sequence[int], after: Sequence[int]) -> list[_Group]:
 
 
 def _losses(groups: Sequence[_Group], k: int) -> list[float]:
-    """What would be lost by joining a group with each: most of all with itself."""
+    """Return the loss of merging group ``k`` with each group; infinite for itself."""
     keep_going()
-    return [inf if j == k else groups[k].loss(other) for j, other in enumerate(groups)]
+    return [inf if j == k else groups[k].loss(group) for j, group in enumerate(groups)]
 
 
 def _order(groups: Sequence[_Group]) -> list[_Group]:
-    """The groups in an order in which many may go before many that come later.
+    """Order the groups so that many left-commute with later ones.
 
-    To begin with, the last of them are such that each may go before those behind it, as many as are easily found; and
-    so on before them. Then each is moved to the place that is best for it, as long as that helps.
+    A greedy pass builds the order backward from chains in which each group left-commutes with all that follow. Local
+    search then moves each group to its best position until nothing improves.
     """
-    first = [_mask(j for j, other in enumerate(groups) if other.may_go_first(one)) for one in groups]
-    later = _transposed(first)
-    left = (1 << len(groups)) - 1
+    before = [_mask(j for j, earlier in enumerate(groups) if earlier.may_go_first(group)) for group in groups]
+    after = _transposed(before)
+    remaining = (1 << len(groups)) - 1
     order: list[int] = []
-    while left:
-        candidates = left
+    while remaining:
+        candidates = remaining
         while candidates:
-            best = max(_bits(candidates), key=lambda k: (first[k] & candidates).bit_count())
+            best = max(_bits(candidates), key=lambda k: (before[k] & candidates).bit_count())
             order.insert(0, best)
-            left &= ~(1 << best)
-            candidates &= first[best] & ~(1 << best)
+            remaining &= ~(1 << best)
+            candidates &= before[best] & ~(1 << best)
     moved = True
     while moved:
         moved = False
-        for place in range(len(order)):
-            k = order.pop(place)
-            better = _best_place(order, place, first[k], later[k])
+        for position in range(len(order)):
+            k = order.pop(position)
+            better = _best_place(order, position, before[k], after[k])
             order.insert(better, k)
-            moved |= better != place
+            moved |= better != position
     return [groups[k] for k in order]
 
 
-def _best_place(others: Sequence[int], place: int, first: int, later: int) -> int:
-    """Where among others is best: behind many of ``first``, before many of ``later``; the place if it is."""
+def _best_place(order: Sequence[int], current: int, before: int, after: int) -> int:
+    """Return the position that follows most of ``before`` and precedes most of ``after``. Ties favor ``current``."""
     gains = [0]
-    for other in others:
-        gains.append(gains[-1] + (first >> other & 1) - (later >> other & 1))
-    most = max(gains)
-    return place if gains[place] == most else gains.index(most)
+    for group in order:
+        gains.append(gains[-1] + (before >> group & 1) - (after >> group & 1))
+    best = max(gains)
+    return current if gains[current] == best else gains.index(best)

@@ -1,4 +1,4 @@
-"""The state graph of a finished search, for engines that look at runs and not only at states."""
+"""Builds the state graph of a finished search, for temporal properties and probabilities."""
 
 from __future__ import annotations
 
@@ -19,18 +19,16 @@ from conclave.search.memory.scratch import Scratch
 from conclave.search.search import Status
 
 _CHUNK = 1 << 15
-"""States that a thread takes at a time, at most; between two of them Python may answer a signal."""
+"""Maximum number of states per task. Python can handle signals between tasks."""
 
 
 @dataclass(frozen=True)
 class StateGraph:
-    """Transitions in compressed sparse rows, at 8 bytes each; states are numbered as in the search.
+    """Transitions in compressed sparse row form, at 8 bytes each. States are numbered as in the search.
 
-    offsets: int64 (states + 1): the transitions out of state s are those from ``offsets[s]`` to
-        ``offsets[s + 1]``.
-    targets: uint32 (transitions): the state that each leads to.
-    labels: uint32 (transitions): the number of the step instance; ascending within a state.
-    initial: int64: the initial states.
+    offsets: the transitions of state s are those from ``offsets[s]`` to ``offsets[s + 1]``.
+    targets: the target state of each transition.
+    labels: the label of each transition, ascending within a state.
     """
 
     offsets: NDArray[np.int64]
@@ -41,7 +39,7 @@ class StateGraph:
 
 @dataclass(frozen=True)
 class _Part:
-    """States of a shard that are of one level, from ``begin`` to ``end``; ``first`` is the number of the first one."""
+    """A range of IDs in one level and shard. ``first`` is the global number of its first state."""
 
     level: int
     shard: int
@@ -51,12 +49,11 @@ class _Part:
 
     @property
     def place(self) -> tuple[int, int, int]:
-        """The shard, and which of its states."""
         return self.shard, self.begin, self.end
 
 
 _Room = tuple[NDArray[np.int64], NDArray[np.uint32], NDArray[np.uint32]]
-"""Offsets, targets and labels of the transitions of a part."""
+"""Offsets, targets and labels."""
 
 
 def build_graph(
@@ -65,12 +62,13 @@ def build_graph(
     report: Callable[[int, int], None] | None = None,
     levels: int | None = None,
 ) -> StateGraph:
-    """All transitions between the states of a search that is DONE, or those out of its first few levels.
+    """Return the state graph of a finished search, or the transitions out of its first ``levels`` levels.
 
-    Every state is expanded once more, unless the search has noted its transitions; a whole graph uses that log up.
-    threads: all cores if not given. report: told now and then of how many states how many transitions are known.
-    Raises ``ValueError`` where the search has not expanded all these states, ``MemoryError`` where the arrays do not
-    fit, ``RuntimeError`` where the steps differ from those that the search saw.
+    States are expanded again unless the search logged its transitions. Building the whole graph consumes the log.
+    ``report`` is called periodically with the numbers of states and transitions done.
+
+    Raises ``ValueError`` if some of the states are unexpanded, ``MemoryError`` if the arrays do not fit, and
+    ``RuntimeError`` if the steps differ from those that the search took.
     """
     if not has_expanded(search, levels):
         raise ValueError("only a search that is done has a whole graph")
@@ -79,56 +77,56 @@ def build_graph(
     starts, shifts = np.ascontiguousarray(numbering.starts), np.ascontiguousarray(numbering.shifts)
 
     has_log = search.log is not None and search.log.is_whole and search.status is Status.DONE
-    most = min(transitions, _CHUNK * search.fanout)
-    rooms: dict[int, _Room] = {}  # fresh memory costs as much as writing to it, so that each scratch keeps its own
+    max_edges = min(transitions, _CHUNK * search.fanout)
+    buffers: dict[int, _Room] = {}  # one per scratch, reused, since fresh pages are expensive
 
-    def link(scratch: Scratch, parts: Sequence[_Part]) -> list[_Room]:
-        room = rooms.get(id(scratch))
-        if room is None:
-            room = rooms[id(scratch)] = (
+    def link(scratch: Scratch, chunks: Sequence[_Part]) -> list[_Room]:
+        buffer = buffers.get(id(scratch))
+        if buffer is None:
+            buffer = buffers[id(scratch)] = (
                 np.empty(2 * _CHUNK, np.int64),
-                np.empty(most, np.uint32),
-                np.empty(most, np.uint32),
+                np.empty(max_edges, np.uint32),
+                np.empty(max_edges, np.uint32),
             )
-        offsets, targets, labels = room
+        offsets, targets, labels = buffer
         graph = structs.Graph.new(starts=starts, shifts=shifts)
         graph.set(offsets=offsets, targets=targets, labels=labels, room=targets.size)
-        found = []
-        for part in parts:
+        results = []
+        for chunk in chunks:
             if (
-                search.kernels.link_from_log(search.control, graph, part.level, *part.place)
+                search.kernels.link_from_log(search.control, graph, chunk.level, *chunk.place)
                 if has_log
-                else search.kernels.link(search.control, scratch.fields, graph, part.level, *part.place)
+                else search.kernels.link(search.control, scratch.fields, graph, chunk.level, *chunk.place)
             ):
                 raise RuntimeError("the steps of a state differ from those that the search saw")
-            ends, made = part.end - part.begin + 1, int(offsets[part.end - part.begin])
-            found.append((offsets[:ends], targets[:made], labels[:made]))
-            offsets, targets, labels = offsets[ends:], targets[made:], labels[made:]
-        return found
+            ends, edges = chunk.end - chunk.begin + 1, int(offsets[chunk.end - chunk.begin])
+            results.append((offsets[:ends], targets[:edges], labels[:edges]))
+            offsets, targets, labels = offsets[ends:], targets[edges:], labels[edges:]
+        return results
 
     offsets = np.zeros(states + 1, np.int64)
     targets = np.empty(transitions, np.uint32)
     labels = np.empty(transitions, np.uint32)
     total = 0
-    for parts, found in _in_order(search, link, threads, levels):
-        for part, (own, to, by) in zip(parts, found, strict=True):
-            if total + to.size > transitions:
+    for chunks, results in _in_order(search, link, threads, levels):
+        for chunk, (new_offsets, new_targets, new_labels) in zip(chunks, results, strict=True):
+            if total + new_targets.size > transitions:
                 raise RuntimeError("there are more steps than the search saw")
-            offsets[part.first + 1 : part.first + own.size] = total + own[1:]
-            targets[total : total + to.size] = to
-            labels[total : total + by.size] = by
-            total += to.size
+            offsets[chunk.first + 1 : chunk.first + new_offsets.size] = total + new_offsets[1:]
+            targets[total : total + new_targets.size] = new_targets
+            labels[total : total + new_labels.size] = new_labels
+            total += new_targets.size
         if report is not None:
-            report(parts[-1].first + parts[-1].end - parts[-1].begin, total)
+            report(chunks[-1].first + chunks[-1].end - chunks[-1].begin, total)
     if levels is None:
         search.drop_log()
-    else:  # the states of the next level are known, but not what leads on from them
+    else:  # the states of the next level are known, but their transitions are not
         offsets[int(numbering.starts[levels].sum()) + 1 :] = total
     return StateGraph(offsets, targets[:total], labels[:total], np.arange(search.initial_states, dtype=np.int64))
 
 
 def has_expanded(search: MemorySearch, levels: int | None) -> bool:
-    """Whether all states of the first few levels have been expanded, and can be found; of all levels if None."""
+    """Return whether the first ``levels`` levels, or all if None, are expanded and can be looked up."""
     if search.status is Status.DONE:
         return True
     return levels is not None and levels <= search.depth and not search.is_making_room
@@ -137,42 +135,44 @@ def has_expanded(search: MemorySearch, levels: int | None) -> bool:
 def evaluate(
     search: MemorySearch, address: int, threads: int | None = None, levels: int | None = None, part: int = 0
 ) -> NDArray[np.uint64]:
-    """For each state of a search, or of its first few levels, what a part of the check at an address says."""
+    """Evaluate one part of the check function at ``address`` in every state, or in the first ``levels`` levels."""
     masks = np.empty(search.states if levels is None else int(search.numbering().starts[levels].sum()), np.uint64)
 
-    def look(scratch: Scratch, parts: Sequence[_Part]) -> None:
+    def evaluate_ranges(scratch: Scratch, chunks: Sequence[_Part]) -> None:
         start = masks.ctypes.data
-        for one in parts:
-            target = start + 8 * one.first
-            search.kernels.evaluate_states(search.control, scratch.fields, address, part, *one.place, target)
+        for chunk in chunks:
+            target = start + 8 * chunk.first
+            search.kernels.evaluate_states(search.control, scratch.fields, address, part, *chunk.place, target)
 
-    for _ in _in_order(search, look, threads, levels):
+    for _ in _in_order(search, evaluate_ranges, threads, levels):
         pass
     return masks
 
 
 def weigh(
-    search: MemorySearch, address: int, offsets: NDArray[np.int64], most: int, threads: int | None = None
+    search: MemorySearch, address: int, offsets: NDArray[np.int64], max_weight: int, threads: int | None = None
 ) -> NDArray[Any]:
-    """For each transition of a search, the number that a function at an address gives to it.
+    """Return the weight of each transition of the graph with these ``offsets``.
 
-    address: of a function like ``step`` that writes a number in place of each label. offsets: of the state graph.
-    most: no number is larger. Raises ``RuntimeError`` where its successors are not those of the graph.
+    The function at ``address`` is a step function that writes weights instead of labels. Raises ``RuntimeError`` if its
+    transitions differ from the graph's.
     """
-    weights = np.empty(int(offsets[-1]), np.min_scalar_type(most))
+    weights = np.empty(int(offsets[-1]), np.min_scalar_type(max_weight))
     offsets = np.ascontiguousarray(offsets, np.int64)
 
-    def put(scratch: Scratch, parts: Sequence[_Part]) -> None:
+    def weigh_ranges(scratch: Scratch, chunks: Sequence[_Part]) -> None:
         target, size, start = weights.ctypes.data, weights.itemsize, offsets.ctypes.data
-        for part in parts:
-            own = start + 8 * part.first
+        for chunk in chunks:
+            first_offset = start + 8 * chunk.first
             if (
-                search.kernels.weigh_states(search.control, scratch.fields, address, *part.place, own, target, size)
+                search.kernels.weigh_states(
+                    search.control, scratch.fields, address, *chunk.place, first_offset, target, size
+                )
                 >= 0
             ):
                 raise RuntimeError("the weighed steps of a state differ from those of the graph")
 
-    for _ in _in_order(search, put, threads):
+    for _ in _in_order(search, weigh_ranges, threads):
         pass
     return weights
 
@@ -183,50 +183,50 @@ T = TypeVar("T")
 def _in_order(
     search: MemorySearch, work: Callable[[Scratch, Sequence[_Part]], T], threads: int | None, levels: int | None = None
 ) -> Iterator[tuple[Sequence[_Part], T]]:
-    """What ``work`` makes of the states, in the order of their numbers, by several threads."""
+    """Apply ``work`` to all states on several threads, and yield the results in the order of the states."""
     count = min(threads or usable_cores(), -(-search.states // _CHUNK))
     search.control.threads = max(count, 1)
     search.tree.grow(
         (search.fanout + structs.LOOK_UPS) * max(count, 1), sys.maxsize, is_named=False
-    )  # no row will be new
+    )  # no row will be added
     if count <= 1:
-        for parts in _some_at_once(search, levels):
-            yield parts, work(search.scratch, parts)
+        for chunks in _some_at_once(search, levels):
+            yield chunks, work(search.scratch, chunks)
         return
-    # more than threads, so that none waits while the caller looks at a part that is done
+    # Twice as many as threads, so that none idles while the caller processes a result.
     scratches = [search.new_scratch() for _ in range(2 * count)]
-    waiting: deque[tuple[Sequence[_Part], Future[T]]] = deque()
+    pending: deque[tuple[Sequence[_Part], Future[T]]] = deque()
     with ThreadPoolExecutor(count) as pool:
         try:
-            for k, parts in enumerate(_some_at_once(search, levels)):
-                if len(waiting) == len(scratches):
-                    first, done = waiting.popleft()  # its scratch memory is free from now on
-                    yield first, done.result()
-                waiting.append((parts, pool.submit(work, scratches[k % len(scratches)], parts)))
-            while waiting:
-                first, done = waiting.popleft()
-                yield first, done.result()
+            for k, chunks in enumerate(_some_at_once(search, levels)):
+                if len(pending) == len(scratches):
+                    oldest, future = pending.popleft()  # its buffers are free from here on
+                    yield oldest, future.result()
+                pending.append((chunks, pool.submit(work, scratches[k % len(scratches)], chunks)))
+            while pending:
+                oldest, future = pending.popleft()
+                yield oldest, future.result()
         finally:
             pool.shutdown(wait=True, cancel_futures=True)
 
 
 def _some_at_once(search: MemorySearch, levels: int | None) -> Iterator[Sequence[_Part]]:
-    """Parts that come one after the other, together until there are enough states to be worth a thread's time."""
-    together: list[_Part] = []
+    """Group consecutive ranges into batches that are worth a task."""
+    batch: list[_Part] = []
     states = 0
-    for part in _parts(search, levels):
-        size = part.end - part.begin
-        if together and states + size > _CHUNK:
-            yield together
-            together, states = [], 0
-        together.append(part)
+    for chunk in _parts(search, levels):
+        size = chunk.end - chunk.begin
+        if batch and states + size > _CHUNK:
+            yield batch
+            batch, states = [], 0
+        batch.append(chunk)
         states += size
-    if together:
-        yield together
+    if batch:
+        yield batch
 
 
 def _parts(search: MemorySearch, levels: int | None) -> Iterator[_Part]:
-    """All states, or those of the first few levels, in the order of their numbers, in parts that are not too large."""
+    """Yield the states in the order of their numbers, in ranges of at most ``_CHUNK``."""
     numbering = search.numbering()
     for level, starts in enumerate(numbering.starts[:-1].tolist()[:levels]):
         for shard, start in enumerate(starts):

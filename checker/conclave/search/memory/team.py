@@ -1,4 +1,4 @@
-"""Threads that do one thing at the same time; the kernels that they call run without Python's lock."""
+"""A fork-join thread pool for kernels, which run without the GIL."""
 
 from __future__ import annotations
 
@@ -7,7 +7,7 @@ from concurrent.futures import Future, ThreadPoolExecutor, wait
 
 
 class Team:
-    """``size`` threads, the caller's included. None is started before there is work for it."""
+    """``size`` threads, including the caller's. The others are started on first use."""
 
     def __init__(self, size: int) -> None:
         self.size = size
@@ -15,17 +15,17 @@ class Team:
         self._others: list[Future[int]] = []
 
     def run(self, threads: int, work: Callable[[int], int]) -> int:
-        """Call ``work`` with each number below ``threads``, at the same time; what it returns for 0."""
+        """Call ``work(i)`` in parallel for each i below ``threads``, and return ``work(0)``."""
         if threads == 1:
             return work(0)
         if self._pool is None:
             self._pool = ThreadPoolExecutor(self.size - 1, "explorer")
         self._others = [self._pool.submit(work, thread) for thread in range(1, threads)]
-        found = work(0)
-        for other in self._others:
-            other.result()
-        return found
+        result = work(0)
+        for future in self._others:
+            future.result()
+        return result
 
     def wait(self) -> None:
-        """Wait for all others to end."""
+        """Wait until the other threads have finished."""
         wait(self._others)

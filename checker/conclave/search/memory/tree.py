@@ -1,4 +1,4 @@
-"""The dictionaries that the states of a search are trees of: their memory, and how they grow."""
+"""Allocates and grows the dictionaries of a compression tree. See ``kernels_tree.py`` for the method."""
 
 from __future__ import annotations
 
@@ -15,45 +15,39 @@ from conclave.search.memory.memory import HUGE, reserve
 from conclave.search.memory.shape import NUMBER_BITS, ROOT_BITS, Shape
 
 _FILL = 3 / 4
-"""The part of a table that may be taken."""
 
 _LEAST_ENTRIES = 1 << 13
 
 GROWTH = 1.2
-"""What a table that fills a huge page grows by, at most."""
+"""Maximum growth factor of a table that fills a huge page."""
 
 _PAIR_BYTES = 4
-"""Bytes of a row of a pair, at first."""
+"""Initial size of a pair row."""
 
 _ONE_IN = 8
-"""A table takes one of so many bytes that are left, at most, for room that may never be needed."""
+"""A table takes at most the free memory divided by this for capacity that is not needed yet."""
 
 _ENTRY = (1 << 32) - 1
-"""All bits of an entry of a table."""
 
 _PART = 1 << 23
-"""Entries that are put into a larger table between two looks for an interrupt."""
+"""Entries rehashed between two chances to handle an interrupt."""
 
 
 _SEED = b"\x14"
-"""Of the hash, which does not depend on the shape."""
+"""Seed of the word hashes, which do not depend on the shape."""
 
 
 class Tree:
-    """Its nodes for kernels to read, with their rows and tables.
-
-    limit: bytes that the rows of a node may take.
-    Raises ``MemoryError`` where there is no address space for so many.
-    """
+    """The dictionaries of all tree nodes, each with up to ``limit`` bytes of rows. Raises ``MemoryError``."""
 
     def __init__(self, kernels: Kernels, shape: Shape, limit: int) -> None:
         self._kernels = kernels
         self.shape = shape
-        memory = reserve(max(shape.nodes, 1) * structs.Node.size, np.int64)  # at the start of a line of the cache
+        memory = reserve(max(shape.nodes, 1) * structs.Node.size, np.int64)  # aligned to a cache line
         self._memory: NDArray[np.int64] = memory.reshape(-1, structs.Node.size)
         self.nodes = [structs.Node(self._memory[node]) for node in range(shape.nodes)]
         self._tops = np.array([node for node, _ in shape.tops], np.int64)
-        random = hashlib.shake_256(_SEED).digest(16 * shape.words)  # NumPy's generators take long to import
+        random = hashlib.shake_256(_SEED).digest(16 * shape.words)  # importing NumPy's generators is slow
         self._of_words = np.frombuffer(random, np.uint64).reshape(2, -1) | np.uint64(1)
         self._salts: list[NDArray[np.uint64]] = []
         self._rows: list[NDArray[np.uint64]] = []
@@ -90,33 +84,32 @@ class Tree:
 
     @property
     def memory(self) -> int:
-        """Bytes in use."""
         return sum(node.count * _row_bytes(node) for node in self.nodes) + sum(table.nbytes for table in self._tables)
 
-    def is_too_narrow(self, room: int) -> bool:
-        """Whether the root has not the bits to name so many more rows."""
-        return any(self.nodes[node].count + room > 1 << bits for node, bits in self.shape.tops)
+    def is_too_narrow(self, headroom: int) -> bool:
+        """Return whether the root lacks the bits for ``headroom`` more rows in some dictionary."""
+        return any(self.nodes[node].count + headroom > 1 << bits for node, bits in self.shape.tops)
 
-    def shared(self, room: int, growth: float = 1) -> tuple[tuple[int, int], ...] | None:
-        """The bits of a root shared out so that it can name so many times the rows, and so many more.
+    def shared(self, headroom: int, growth: float = 1) -> tuple[tuple[int, int], ...] | None:
+        """Return the smallest root layout for ``growth`` times the current rows plus ``headroom``.
 
-        It takes as little as possible. None if there are too few bits, or if a state is its own root.
+        Return None if that needs too many bits, or if states are their own roots.
         """
         if not self.shape.tops:
             return None
-        needed = {node: int(growth * self.nodes[node].count + room).bit_length() for node, _ in self.shape.tops}
+        needed = {node: int(growth * self.nodes[node].count + headroom).bit_length() for node, _ in self.shape.tops}
         spare = -sum(needed.values()) % 4
         if sum(needed.values()) > ROOT_BITS or max(needed.values()) > NUMBER_BITS:
             return None
-        most_first = sorted(needed, key=lambda node: -self.nodes[node].count)
-        for k, node in enumerate(most_first):
-            more = min(NUMBER_BITS - needed[node], -(-spare // (len(most_first) - k)))
-            needed[node] += more
-            spare -= more
+        by_size = sorted(needed, key=lambda node: -self.nodes[node].count)
+        for k, node in enumerate(by_size):
+            extra = min(NUMBER_BITS - needed[node], -(-spare // (len(by_size) - k)))
+            needed[node] += extra
+            spare -= extra
         return tuple((node, needed[node]) for node, _ in self.shape.tops)
 
     def share_root(self, tops: tuple[tuple[int, int], ...]) -> NDArray[np.uint64]:
-        """Give each top its bits of the root; (tops, 3): for each, the shift and the mask before, and the shift now."""
+        """Switch to a root layout. Return, for each top, its old shift, its old mask and its new shift."""
         moves = np.zeros((len(tops), 3), np.uint64)
         self.shape = replace(self.shape, tops=tops)
         self.description.root_nibbles = self.shape.root_nibbles
@@ -129,28 +122,29 @@ class Tree:
             shift += bits
         return moves
 
-    def grow(self, room: int, left: int, factor: float = 1, more: int = 0, is_named: bool = True) -> bool:
-        """Let every dictionary have room for so many more rows; false if that takes more bytes than are left.
+    def grow(self, headroom: int, free: int, factor: float = 1, slack: int = 0, is_named: bool = True) -> bool:
+        """Make space for ``headroom`` more rows in every dictionary. Return False if that takes over ``free`` bytes.
 
-        factor: what a table that does not suffice grows by, if there is much memory. more: room beyond that, which
-        there may be. is_named: whether roots have to name these rows; they must not be too narrow then.
+        factor: how much a full table grows if memory is plentiful.
+        slack: rows to allocate beyond ``headroom``.
+        must_fit_root: whether the root must be able to address the new rows.
         """
         for node, old in enumerate(self._tables):
-            wanted = self.nodes[node].count + room + more
-            if wanted > _capacity(old.size):
+            rows = self.nodes[node].count + headroom + slack
+            if rows > _capacity(old.size):
                 growth = factor if old.nbytes < HUGE else min(factor, GROWTH)
-                least = int(wanted / _FILL + 1)
-                entries = max(least, min(int(growth * old.size), least + left // _ONE_IN // 4))
-                left -= 4 * entries
-                if entries >> NUMBER_BITS or left < 0:
+                min_entries = int(rows / _FILL + 1)
+                entries = max(min_entries, min(int(growth * old.size), min_entries + free // _ONE_IN // 4))
+                free -= 4 * entries
+                if entries >> NUMBER_BITS or free < 0:
                     return False
                 self._grow_table(node, entries)
         for pair, nodes in enumerate(self.shape.pairs, len(self.shape.leaves)):
-            left -= self._widen(pair, nodes, room + more, left)
-        return left >= 0 and self._set_limits(room, left, is_named)
+            free -= self._widen(pair, nodes, headroom + slack, free)
+        return free >= 0 and self._set_limits(headroom, free, is_named)
 
     def _grow_table(self, node: int, entries: int) -> None:
-        """Give a node a table of so many entries; an interrupt finds it with the one before."""
+        """Rehash a node into a table of ``entries`` entries. An interrupt leaves the old table in place."""
         fields, old = self.nodes[node], self._tables[node]
         table: NDArray[np.uint32] = reserve(entries, np.uint32, dense=True)
         larger = fields.copy()
@@ -163,51 +157,51 @@ class Tree:
             _describe_table(fields, table)
 
     def _bits_of(self, pair: int) -> tuple[int, int]:
-        """Bits of the two numbers in a row of a pair."""
+        """Return the widths of the two IDs in a pair row."""
         right = self.nodes[pair].split
         return 8 * self.nodes[pair].stride - right, right
 
-    def _widen(self, pair: int, nodes: tuple[int, int], room: int, left: int) -> int:
-        """Let the rows of a pair have the bits to name so many more rows of its nodes; the bytes that this takes.
+    def _widen(self, pair: int, nodes: tuple[int, int], headroom: int, free: int) -> int:
+        """Widen a pair's rows for ``headroom`` more rows in its children, and return the extra bytes needed.
 
-        left: if it takes more, nothing is done.
+        Nothing changes if they exceed ``free``.
         """
         fields = self.nodes[pair]
         stride = fields.stride
-        above, split = self._bits_of(pair)
-        one, other = ((self.nodes[node].count + room).bit_length() for node in nodes)
-        if one <= above and other <= split:
+        left_bits, split = self._bits_of(pair)
+        left_needs, right_needs = ((self.nodes[node].count + headroom).bit_length() for node in nodes)
+        if left_needs <= left_bits and right_needs <= split:
             return 0
-        wider = max(stride, -(-(one + other) // 8))
+        wider = max(stride, -(-(left_needs + right_needs) // 8))
         extra = (wider - stride) * self.nodes[pair].count
-        if extra <= left:
-            wanted = min(other + (8 * wider - one - other) // 2, NUMBER_BITS)
-            moves = np.array([(0, (1 << split) - 1, 0), (split, (1 << above) - 1, wanted)], np.uint64)
+        if extra <= free:
+            new_split = min(right_needs + (8 * wider - left_needs - right_needs) // 2, NUMBER_BITS)
+            moves = np.array([(0, (1 << split) - 1, 0), (split, (1 << left_bits) - 1, new_split)], np.uint64)
             rows, count = self._rows[pair], self.nodes[pair].count
             with uninterrupted():
                 self._kernels.rename(rows, 2 * stride, count, moves, len(moves), 2 * wider)
-                fields.stride, fields.split = wider, wanted
+                fields.stride, fields.split = wider, new_split
         return extra
 
-    def _set_limits(self, room: int, left: int, is_named: bool) -> bool:
-        """Let no dictionary have more rows than fit; false if that is less than the room wanted."""
-        a_row_of_each = sum(map(_row_bytes, self.nodes))
-        more = left // a_row_of_each if a_row_of_each else 0
-        bits = dict(self.shape.tops) if is_named else {}
+    def _set_limits(self, headroom: int, free: int, must_fit_root: bool) -> bool:
+        """Set the row limit of every dictionary. Return False if one leaves less than ``headroom``."""
+        row_bytes = sum(map(_row_bytes, self.nodes))
+        affordable = free // row_bytes if row_bytes else 0
+        bits = dict(self.shape.tops) if must_fit_root else {}
         for pair, nodes in enumerate(self.shape.pairs, len(self.shape.leaves)):
             bits.update(zip(nodes, self._bits_of(pair), strict=True))
         for node in range(self.shape.nodes):
             fields = self.nodes[node]
             rows = 8 * (self._rows[node].size - 2 * structs.EIGHT) // fields.stride
-            named = 1 << bits.get(node, NUMBER_BITS)
-            limit = min(_capacity(fields.entries), rows, named, fields.count + more)
+            addressable = 1 << bits.get(node, NUMBER_BITS)
+            limit = min(_capacity(fields.entries), rows, addressable, fields.count + affordable)
             fields.limit = limit
-            if limit < fields.count + room:
+            if limit < fields.count + headroom:
                 return False
         return True
 
     def _salt(self, words: tuple[int, ...]) -> NDArray[np.uint64]:
-        """Two random numbers for each word of a leaf, in groups of eight: first one of each, then the other."""
+        """Return two random words for each word of a leaf, in alternating blocks of eight."""
         groups = -(-len(words) // structs.EIGHT)
         salt = np.zeros((groups, 2, structs.EIGHT), np.uint64)
         for k, word in enumerate(words):
@@ -215,18 +209,17 @@ class Tree:
         return salt
 
     def _changes(self) -> NDArray[np.uint64]:
-        """For each group of eight words, and each mask of those in it that change, a mask of the leaves that do."""
+        """Return the table that maps a block of eight words, and a mask of its changed words, to the changed leaves."""
         leaf_of = {word: leaf for leaf, words in enumerate(self.shape.leaves) for word in words}
         groups = -(-len(leaf_of) // structs.EIGHT)
-        found = np.zeros((groups, 1 << structs.EIGHT), np.uint64)
+        changes = np.zeros((groups, 1 << structs.EIGHT), np.uint64)
         masks = np.arange(1 << structs.EIGHT)
         for word, leaf in leaf_of.items():
             group, bit = divmod(word, structs.EIGHT)
-            found[group, masks >> bit & 1 == 1] |= np.uint64(1 << leaf)
-        return found
+            changes[group, masks >> bit & 1 == 1] |= np.uint64(1 << leaf)
+        return changes
 
     def _describe(self) -> None:
-        """Write the description that kernels read."""
         self._change_masks = self._changes()
         self.description = structs.Tree.new(
             leaves=len(self.shape.leaves),
@@ -239,17 +232,15 @@ class Tree:
 
 
 def _row_bytes(node: structs.Node) -> int:
-    """Bytes of a row, outside of the table."""
+    """Return the size of a row, including a leaf's hash byte but not its table entry."""
     return node.stride + (node.width > 0)
 
 
 def _describe_table(fields: structs.Node, table: NDArray[np.uint32]) -> None:
-    """Write into the description of a node that this is its table."""
     rows = _capacity(table.size)
     tags = _ENTRY >> rows.bit_length() << rows.bit_length()
     fields.set(table=table, entries=table.size, limit=rows, tags=tags)
 
 
 def _capacity(entries: int) -> int:
-    """Rows that a table of so many entries may hold."""
     return int(entries * _FILL)

@@ -1,4 +1,4 @@
-"""Let a search go over to a tree of another shape, where that saves memory or has to be."""
+"""Migrates a running search to another tree shape or root layout, to save memory or when IDs overflow."""
 
 from __future__ import annotations
 
@@ -21,151 +21,151 @@ if TYPE_CHECKING:
 WORTHWHILE = 0.85
 SAMPLE = 1 << 17
 PART = 24
-"""One of so many states is in a sample, or a little more: how often values come again tells how many will come."""
+"""A sample holds at least one in this many states. How often values repeat in it predicts the number of rows."""
 
 USUAL_SAMPLE = 1 << 13
 LEAST_SAMPLE = 1000
 STRETCH = 1 << 17
-"""States of a shard that go over to another tree between two looks at its memory."""
+"""States of a shard that are migrated between two checks of memory."""
 
 STRETCH_ROOM = 1 << 10
-"""Rows that each dictionary gets room for before each of them."""
+"""Spare rows allocated in each dictionary before each chunk."""
 
 _QUEUED = ROOT_BITS // 4
-"""Nibbles of a root in a queue."""
+"""Size of a root in a queue."""
 
 GROWTH = 1.25
-"""Roots are to name so many times as many rows as there are, if there are bits for that."""
+"""Roots are sized for this multiple of the current rows, if there are enough bits."""
 
 
 def reshape(search: MemorySearch, waste: int, is_early: bool) -> Chore:
-    """Cut states into other leaves, if the dictionaries take more than ``waste`` bytes a state and others would not.
+    """Migrate to a clearly better shape, if the dictionaries take at least ``waste`` bytes per state.
 
-    is_early: the search may well be small, so that shorter roots are not worth the time.
+    is_early: the search may still turn out small, so shrinking the roots is not worth the time.
     """
-    states, left = search.states, search.limit - search.memory
-    if search.tree.memory >= waste * states and left >= (waste + ROOT_BITS // 8) * states:
+    states, free = search.states, search.limit - search.memory
+    if search.tree.memory >= waste * states and free >= (waste + ROOT_BITS // 8) * states:
         sample = _sample(search, rows_of_a_batch(search))
         shape = best_shape(sample)
         if cost_of(sample, shape) < WORTHWHILE * cost_of(sample, search.tree.shape):
             yield from replant(search, shape)
     if not is_early:
         narrow_roots(search)
-        trim()  # of samples, and of what compiling took
+        trim()  # memory freed by the samples and by the compiler
     return True
 
 
 def make_room(search: MemorySearch) -> Chore:
-    """Prepare for what the next round may find: reshape the tree if needed, then grow. False if that is impossible."""
+    """Prepare for the next round: reshape the tree if necessary, then grow. Return False if memory runs out."""
     rows = rows_of_a_batch(search)
     return (yield from make_names(search, rows)) and grow(search, rows)
 
 
-def make_names(search: MemorySearch, room: int) -> Chore:
-    """See to it that roots can name so many more rows; false if there is no memory for that."""
-    if not search.tree.is_too_narrow(room) or share_root(search, room):
+def make_names(search: MemorySearch, headroom: int) -> Chore:
+    """Make the roots able to address ``headroom`` more rows. Return False if memory runs out."""
+    if not search.tree.is_too_narrow(headroom) or share_root(search, headroom):
         return True
-    if search.states >= LEAST_SAMPLE and (yield from replant(search, best_shape(_sample(search, room)), room)):
+    if search.states >= LEAST_SAMPLE and (yield from replant(search, best_shape(_sample(search, headroom)), headroom)):
         return True
-    return (yield from replant(search, plain_shape(search.words), room))
+    return (yield from replant(search, plain_shape(search.words), headroom))
 
 
-def share_root(search: MemorySearch, room: int) -> bool:
-    """Share the bits of roots out anew, so that they can name more rows; false if there are too few, or no memory."""
-    left = max(0, search.limit - search.memory)
+def share_root(search: MemorySearch, headroom: int) -> bool:
+    """Redistribute the root bits for ``headroom`` more rows. Return False if bits or memory run out."""
+    free = max(0, search.limit - search.memory)
     for growth in (GROWTH, 1):
-        tops = search.tree.shared(room, growth)
-        if tops is not None and (nibbles_of_root(tops) - search.tree.shape.root_nibbles) * search.states // 2 <= left:
+        tops = search.tree.shared(headroom, growth)
+        if tops is not None and (nibbles_of_root(tops) - search.tree.shape.root_nibbles) * search.states // 2 <= free:
             _rename(search, tops)
             return True
     return False
 
 
 def narrow_roots(search: MemorySearch) -> None:
-    """Let roots take fewer nibbles, if these will do for a while."""
+    """Shrink the roots if fewer nibbles will suffice for a while."""
     tops = search.tree.shared(rows_of_a_batch(search), GROWTH)
     if tops is not None and nibbles_of_root(tops) < search.tree.shape.root_nibbles:
         _rename(search, tops)
 
 
 def _rename(search: MemorySearch, tops: tuple[tuple[int, int], ...]) -> None:
-    """Give each of the nodes that a root names its bits there."""
+    """Convert all stored and queued roots to the layout ``tops``."""
     with uninterrupted():
         before = search.tree.shape.root_nibbles
         moves = search.tree.share_root(tops)
         after = search.tree.shape.root_nibbles
-        shared = moves, len(tops)
-        workers = search.workers
+        layout = moves, len(tops)
+        threads = search.workers
 
         def work(thread: int) -> int:
-            for shard in search.shards[thread::workers]:
-                search.kernels.rename(shard.roots, before, shard.states, *shared, after)
-                queued, where = shard.queued(len(search.shards))
-                search.kernels.rename(queued, _QUEUED, queued.size, *shared, _QUEUED)
-                shard.requeue(where, queued)
+            for shard in search.shards[thread::threads]:
+                search.kernels.rename(shard.roots, before, shard.states, *layout, after)
+                queued, views = shard.queued(len(search.shards))
+                search.kernels.rename(queued, _QUEUED, queued.size, *layout, _QUEUED)
+                shard.requeue(views, queued)
             return 0
 
-        search.team.run(workers, work)
+        search.team.run(threads, work)
         for shard in search.shards:
             shard.soil_buckets()
 
 
-def _sample(search: MemorySearch, room: int) -> TreeSample:
-    """A sample of the states, as large as is worth it and fits into half of the memory that is left."""
+def _sample(search: MemorySearch, headroom: int) -> TreeSample:
+    """Sample the states, using at most half of the free memory."""
     fitting = (search.limit - search.memory) // (4 * 8 * search.words)
     count = min(max(USUAL_SAMPLE, search.states // PART), SAMPLE, search.states, max(fitting, LEAST_SAMPLE))
-    return TreeSample(some_states(search, count), search.states, room)
+    return TreeSample(some_states(search, count), search.states, headroom)
 
 
 def some_states(search: MemorySearch, count: int) -> NDArray[np.uint64]:
-    """The words of so many states, chosen at random, but always the same."""
+    """Return the words of ``count`` states, chosen with a fixed seed."""
     random = np.random.Generator(np.random.PCG64(7))
     chosen = np.sort(random.integers(0, search.states, count))
     ends = np.cumsum([shard.states for shard in search.shards])
-    found = np.empty((count, search.words), np.uint64)
+    states = np.empty((count, search.words), np.uint64)
     begin = 0
     for k, end in enumerate(np.searchsorted(chosen, ends).tolist()):
-        own = chosen[begin:end] - (ends[k] - search.shards[k].states)
-        what = (own, len(own), found[begin:])
-        search.kernels.read_states(search.control, search.scratch.fields, k, *what)
+        ids = chosen[begin:end] - (ends[k] - search.shards[k].states)
+        arguments = (ids, len(ids), states[begin:])
+        search.kernels.read_states(search.control, search.scratch.fields, k, *arguments)
         begin = end
-    return found
+    return states
 
 
-def replant(search: MemorySearch, shape: Shape, room: int = 0) -> Chore:
-    """Go over to a tree of another shape; false, and nothing has changed, if there is not the memory for both.
+def replant(search: MemorySearch, shape: Shape, headroom: int = 0) -> Chore:
+    """Recompress all states in a tree of another shape. The search must not advance meanwhile.
 
-    The same if the root of the new one has not the bits for all rows, and for as many more as are wanted. Until the
-    end the search has the old tree, and must not go on.
+    Return False, and change nothing, if both trees do not fit in memory together, or if the new root cannot address all
+    rows plus ``headroom``.
     """
-    left = search.limit - search.memory - shape.root_nibbles * search.states // 2
-    workers = search.workers
+    free = search.limit - search.memory - shape.root_nibbles * search.states // 2
+    threads = search.workers
     try:
         tree = Tree(search.kernels, shape, search.limit)
-        scratches = [search.new_scratch() for _ in range(workers)]
+        scratches = [search.new_scratch() for _ in range(threads)]
     except MemoryError:  # no address space
         return False
     queues = [shard.queued(len(search.shards)) for shard in search.shards]
-    olds = [*(shard.roots for shard in search.shards), *(_packed(search, roots) for roots, _ in queues)]
+    old_roots = [*(shard.roots for shard in search.shards), *(_packed(search, roots) for roots, _ in queues)]
     counts = [*(shard.states for shard in search.shards), *(roots.size for roots, _ in queues)]
-    news: list[NDArray[np.uint64]] = [reserve(old.size, np.uint64) for old in olds]
-    done = [0] * len(olds)
-    rows = room + (structs.BATCH + structs.STOCK) * workers
+    new_roots: list[NDArray[np.uint64]] = [reserve(old.size, np.uint64) for old in old_roots]
+    done = [0] * len(old_roots)
+    rows = headroom + (structs.BATCH + structs.STOCK) * threads
 
     def work(thread: int) -> int:
-        for k in range(thread, len(olds), workers):
-            until = min(done[k] + STRETCH, counts[k])
-            what = (olds[k], done[k], until, tree.description, news[k])
-            done[k] = search.kernels.replant(search.control, scratches[thread].fields, *what)
+        for k in range(thread, len(old_roots), threads):
+            stop = min(done[k] + STRETCH, counts[k])
+            arguments = (old_roots[k], done[k], stop, tree.description, new_roots[k])
+            done[k] = search.kernels.replant(search.control, scratches[thread].fields, *arguments)
         return 0
 
-    while any(done[k] < counts[k] for k in range(len(olds))):
-        if tree.is_too_narrow(rows) or not tree.grow(rows, left - tree.memory, growth_of(search), STRETCH_ROOM):
+    while any(done[k] < counts[k] for k in range(len(old_roots))):
+        if tree.is_too_narrow(rows) or not tree.grow(rows, free - tree.memory, growth_of(search), STRETCH_ROOM):
             return False
-        search.control.threads = workers
-        search.team.run(workers, work)
+        search.control.threads = threads
+        search.team.run(threads, work)
         yield
-    if tree.is_too_narrow(room):
+    if tree.is_too_narrow(headroom):
         return False
     with uninterrupted():
         search.tree = tree
@@ -173,28 +173,27 @@ def replant(search: MemorySearch, shape: Shape, room: int = 0) -> Chore:
         search.scratch.forget()
         for k, shard in enumerate(search.shards):
             shard.scratch.forget()
-            shard.renew_roots(news[k])
-            roots, where = queues[k]
-            shard.requeue(where, _unpacked(search, news[len(search.shards) + k], roots.size))
+            shard.renew_roots(new_roots[k])
+            roots, views = queues[k]
+            shard.requeue(views, _unpacked(search, new_roots[len(search.shards) + k], roots.size))
             shard.soil_buckets()
     return True
 
 
 def _packed(search: MemorySearch, roots: NDArray[np.uint64]) -> NDArray[np.uint64]:
-    """Roots that take as many nibbles as the tree says; a word more may be read."""
+    """Pack one-word roots to the tree's root size, with one word of padding."""
     packed = np.append(roots, np.uint64(0))
     _resize(search, packed, roots.size, _QUEUED, search.tree.shape.root_nibbles)
     return packed
 
 
 def _unpacked(search: MemorySearch, packed: NDArray[np.uint64], count: int) -> NDArray[np.uint64]:
-    """So many roots, each as a word."""
     roots = packed[: count + 1].copy()
     _resize(search, roots, count, search.tree.shape.root_nibbles, _QUEUED)
     return roots[:count]
 
 
 def _resize(search: MemorySearch, roots: NDArray[np.uint64], count: int, before: int, after: int) -> None:
-    """Let each of so many roots take other nibbles, with the same bits."""
-    same = np.array([0, -1, 0], np.int64)  # all bits go where they were
-    search.kernels.rename(roots, before, count, same, 1, after)
+    """Change the size of packed roots from ``before`` to ``after`` nibbles."""
+    identity = np.array([0, -1, 0], np.int64)  # a move that keeps all bits in place
+    search.kernels.rename(roots, before, count, identity, 1, after)

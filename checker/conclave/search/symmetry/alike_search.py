@@ -1,4 +1,4 @@
-"""A search that looks, once it gets long, whether the nodes of the model are alike, and goes on without names then."""
+"""Looks for symmetry once a search grows long and, if it finds any, restarts the search on the quotient."""
 
 from __future__ import annotations
 
@@ -19,20 +19,20 @@ if TYPE_CHECKING:
     from conclave.search.symmetry.quotient_search import QuotientSearch
 
 AFTER = 3_000_000
-"""Transitions after which it pays to find out whether nodes are alike: one or two seconds of search."""
+"""Transitions after which detecting symmetry pays off: one or two seconds of search."""
 
 LATER = 10
-"""So many times as many, where all states will have to be searched anyway for the sake of runs; and where to find out
-would take more than a quarter of the time that the search has taken until then."""
+"""Detection is postponed by this factor if LTL properties will need all states anyway, and whenever it takes over a
+quarter of the time spent so far.
+"""
 
 LEAST_SECONDS = 5.0
-"""Seconds that it may take in any case."""
 
 
 class AlikeSearch:
-    """A search in memory; ``current`` is what finds the states at the moment.
+    """A ``SearchDriver`` that switches an in-memory search to orbit representatives.
 
-    begin: makes a search of all states, which takes over again if symmetry costs more than it saves.
+    new_search: starts an unreduced search, which takes over again if canonicalization costs more than it saves.
     """
 
     def __init__(
@@ -40,36 +40,35 @@ class AlikeSearch:
         request: Request,
         native: Native,
         problem: SearchProblem,
-        begin: Callable[[], Search],
+        new_search: Callable[[], Search],
         decided_after: int | None = None,
         for_graph: bool = False,
     ) -> None:
         self._request, self._native, self._problem = request, native, problem
         self._decided_after, self._for_graph = decided_after, for_graph
         self._is_open = True
-        temporal = request.chosen.temporal if native.system.model.counting else ()
-        self._after = AFTER * (LATER if any(not is_branching(claim) for _, claim in temporal) else 1)
-        self._begin = begin
+        formulas = request.chosen.temporal if native.system.model.counting else ()
+        self._after = AFTER * (LATER if any(not is_branching(formula) for _, formula in formulas) else 1)
+        self._begin = new_search
         self._reduced: QuotientSearch | None = None
-        self.current: Search = begin()
+        self.current: Search = new_search()
 
     def advance(self, seconds: float) -> Status:
-        """Explore for about so many seconds, and say what it came to so far."""
         if self._is_open and self.current.transitions >= self._after:
             deadline = self._request.deadline
-            most = max(LEAST_SECONDS, deadline.elapsed / 4)
+            limit = max(LEAST_SECONDS, deadline.elapsed / 4)
             self._is_open = False
             try:
                 with until(
-                    Deadline(most if deadline.left is None else min(most, deadline.left / 2))
-                ):  # time to tell what is known
+                    Deadline(limit if deadline.left is None else min(limit, deadline.left / 2))
+                ):  # leave time to report results
                     self._reduced = self._quotient()
                 self.current = self._reduced or self.current
             except Interrupted:
                 raise KeyboardInterrupt from None
             except GaveUp:
                 self._is_open, self._after = True, LATER * self._after
-            except MemoryError:  # the search goes on as it is
+            except MemoryError:  # continue without reduction
                 pass
         if self._reduced is not None and self._reduced.costs_more_than_it_saves:
             self.current, self._reduced = self._reduced.before or self._begin(), None
@@ -77,12 +76,11 @@ class AlikeSearch:
         return self.current.advance(seconds)
 
     def go_over_to(self, step: int, check: int) -> None:
-        """Other code for the same step and check, at any time."""
         self._problem = replace(self._problem, step=step, check=check)
         self.current.go_over_to(step, check)
 
     def _quotient(self) -> QuotientSearch | None:
-        """The search of representatives from the beginning; None if no two nodes are alike."""
+        """Start a search of representatives, or return None if the symmetry group is trivial."""
         from conclave.search.symmetry.group import find_group
         from conclave.search.symmetry.proof import Prover
         from conclave.search.symmetry.sampled_states import SampledStates
@@ -91,9 +89,11 @@ class AlikeSearch:
         node = node_of(system.model)
         if node is None:
             return None
-        searched = self.current.nearest
-        samples = None if searched is None else SampledStates(self._native, node, searched)
-        prover = Prover(system, node, lambda to: samples is not None and samples.show_a_difference(to))
+        unreduced = self.current.nearest
+        samples = None if unreduced is None else SampledStates(self._native, node, unreduced)
+        prover = Prover(
+            system, node, lambda permutation: samples is not None and samples.show_a_difference(permutation)
+        )
         group = find_group(node.resolve(system.model.parameters, system.model).size, prover.is_symmetry)
         if group.size == 1:
             return None
@@ -110,15 +110,15 @@ class AlikeSearch:
             initial=np.unique(symmetry.canonical(self._problem.initial)[0], axis=0),
         )
         search = problem.search(request.memory, request.threads, None, self._decided_after, self._for_graph)
-        before = self.current.nearest if max(self.current.first_violation) >= 0 else None
-        if before is not None and before.memory > request.memory // 16:
-            before = None
-        if before is not None:
-            before.drop_log()
-        return QuotientSearch(symmetry, prover, search, self._problem.initial, before)
+        unreduced_search = self.current.nearest if max(self.current.first_violation) >= 0 else None
+        if unreduced_search is not None and unreduced_search.memory > request.memory // 16:
+            unreduced_search = None
+        if unreduced_search is not None:
+            unreduced_search.drop_log()
+        return QuotientSearch(symmetry, prover, search, self._problem.initial, unreduced_search)
 
 
 def node_of(model: Model) -> Domain[Any] | None:
-    """The type whose values are the nodes of a model: it is called ``Node``."""
-    found = getattr(type(model), "Node", None)
-    return found if isinstance(found, Domain) else None
+    """Return the domain of the model's nodes, which is named ``Node``."""
+    domain = getattr(type(model), "Node", None)
+    return domain if isinstance(domain, Domain) else None

@@ -1,4 +1,4 @@
-"""Which nodes of a model are alike: groups of renamings, each of them proved to be a symmetry."""
+"""Finds the symmetry group of a model's nodes, from generators that are proved to be symmetries."""
 
 from __future__ import annotations
 
@@ -12,21 +12,20 @@ import numpy as np
 from numpy.typing import NDArray
 
 Order = tuple[int, ...]
-"""A renaming: the node at place k gets the name of the one at the place that stands at k."""
+"""Maps node k to the node at index k."""
 
 
 MOST_ALIKE = 8
 MOST_ORDERS = 1_000_000
-"""Of more nodes that can be exchanged, in one class and in all, those beyond are taken for others: all orders of nodes
-of which the same is said are tried."""
+"""Nodes beyond these limits are treated as distinct, since canonicalization may try every permutation."""
 
 
 @dataclass(frozen=True)
 class Group:
-    """The renamings that are used: all exchanges within classes of nodes, or what turns (and reflects) a ring.
+    """A product of symmetric groups, or the cyclic or dihedral group of a ring.
 
-    classes: nodes that can be exchanged, in ascending order; each node is in one. turns: generators, if the nodes are
-    on a ring, of which no two can be exchanged.
+    classes: a partition of the nodes into ascending classes of interchangeable nodes.
+    generators: for a ring, the rotation and possibly the reflection. All classes are then singletons.
     """
 
     classes: tuple[tuple[int, ...], ...]
@@ -34,152 +33,149 @@ class Group:
 
     @property
     def nodes(self) -> int:
-        """How many nodes there are."""
         return sum(map(len, self.classes))
 
     @property
     def size(self) -> int:
-        """How many renamings there are, that which changes nothing included."""
+        """The order of the group."""
         if self.turns:
             return self.nodes * len(self.turns)
-        return math.prod(math.factorial(len(some)) for some in self.classes)
+        return math.prod(math.factorial(len(members)) for members in self.classes)
 
     @property
     def exchanges(self) -> dict[tuple[int, int], Order]:
-        """By pair of nodes that can be exchanged, the lower one first, what exchanges them."""
-        return {(i, j): exchange(self.nodes, i, j) for some in self.classes for i, j in combinations(some, 2)}
+        """The transposition of each pair i < j of interchangeable nodes."""
+        return {(i, j): exchange(self.nodes, i, j) for members in self.classes for i, j in combinations(members, 2)}
 
     @property
     def following(self) -> list[int]:
-        """By node, the next one of its class, or -1."""
-        found = [-1] * self.nodes
-        for some in self.classes:
-            for i, j in pairwise(some):
-                found[i] = j
-        return found
+        """By node, the next node of its class, or -1."""
+        successors = [-1] * self.nodes
+        for members in self.classes:
+            for i, j in pairwise(members):
+                successors[i] = j
+        return successors
 
     @property
     def walk(self) -> list[Order]:
-        """On a ring: renamings that lead, one after the other, to all others, each once."""
+        """For a ring: generators whose successive products visit every other element of the group once."""
         if not self.turns:
             return []
-        turn, *reflection = self.turns
-        round_ = [turn] * (self.nodes - 1)
-        return [*round_, *(step for one in reflection for step in (one, *round_))]
+        rotation, *reflection = self.turns
+        rotations = [rotation] * (self.nodes - 1)
+        return [*rotations, *(step for mirror in reflection for step in (mirror, *rotations))]
 
-    def route(self, to: Order) -> list[Order]:
-        """The moves that make a renaming of the group, one after the other."""
+    def route(self, permutation: Order) -> list[Order]:
+        """Return a sequence of generators or transpositions whose product is ``permutation``."""
         if self.turns:
             walk = self.walk
             reached = [tuple(range(self.nodes)), *(inverse(names) for names in names_on(walk, self.nodes))]
-            return walk[: reached.index(to)]
+            return walk[: reached.index(permutation)]
         steps: list[Order] = []
         names = list(range(self.nodes))
-        for node, wanted in enumerate(to):
-            if names[node] != wanted:
-                steps.append(exchange(self.nodes, names[node], wanted))
-                other = names.index(wanted)
-                names[node], names[other] = wanted, names[node]
+        for node, image in enumerate(permutation):
+            if names[node] != image:
+                steps.append(exchange(self.nodes, names[node], image))
+                holder = names.index(image)
+                names[node], names[holder] = image, names[node]
         return steps
 
 
 def names_on(walk: Sequence[Order], nodes: int) -> Iterator[Order]:
-    """After each step of a walk, what the nodes that are called 0, 1, ... now were called at first."""
+    """Yield, after each step of ``walk``, the original name of each node."""
     names = tuple(range(nodes))
-    for to in walk:
-        names = tuple(names[node] for node in inverse(to))
+    for permutation in walk:
+        names = tuple(names[node] for node in inverse(permutation))
         yield names
 
 
-def inverse(to: Order) -> Order:
-    """The renaming that takes another one back."""
-    return tuple(sorted(range(len(to)), key=to.__getitem__))
+def inverse(permutation: Order) -> Order:
+    return tuple(sorted(range(len(permutation)), key=permutation.__getitem__))
 
 
 def then(first: Order, second: Order) -> Order:
-    """One renaming after the other."""
+    """Return the permutation that applies ``first`` and then ``second``."""
     return tuple(second[name] for name in first)
 
 
 def find_group(nodes: int, is_symmetry: Callable[[Order], bool]) -> Group:
-    """The group of the nodes 0, 1, ...; ``is_symmetry`` has the last word on each generator."""
+    """Try transpositions, then the rotation and reflection of a ring, and keep those that ``is_symmetry`` accepts."""
     classes: list[list[int]] = []
     for node in range(nodes):
-        most = MOST_ORDERS // math.prod(math.factorial(len(some)) for some in classes)
-        open_ = (some for some in classes if len(some) < min(MOST_ALIKE, most))
-        own = next((some for some in open_ if is_symmetry(exchange(nodes, some[0], node))), None)
-        if own is None:
+        max_size = MOST_ORDERS // math.prod(math.factorial(len(members)) for members in classes)
+        candidates = (members for members in classes if len(members) < min(MOST_ALIKE, max_size))
+        home = next((members for members in candidates if is_symmetry(exchange(nodes, members[0], node))), None)
+        if home is None:
             classes.append([node])
         else:
-            own.append(node)
-    turns: list[Order] = []
+            home.append(node)
+    generators: list[Order] = []
     if len(classes) == nodes > 2:
-        for turn in (tuple((k + 1) % nodes for k in range(nodes)), tuple(-k % nodes for k in range(nodes))):
-            if not is_symmetry(turn):
+        for generator in (tuple((k + 1) % nodes for k in range(nodes)), tuple(-k % nodes for k in range(nodes))):
+            if not is_symmetry(generator):
                 break
-            turns.append(turn)
-    return Group(tuple(map(tuple, classes)), tuple(turns))
+            generators.append(generator)
+    return Group(tuple(map(tuple, classes)), tuple(generators))
 
 
 def exchange(nodes: int, i: int, j: int) -> Order:
-    """The renaming that exchanges two nodes."""
-    order = list(range(nodes))
-    order[i], order[j] = j, i
-    return tuple(order)
+    images = list(range(nodes))
+    images[i], images[j] = j, i
+    return tuple(images)
 
 
 @cache
 def round_of_exchanges(count: int) -> tuple[int, ...]:
-    """Places p whose exchange with p + 1, one after the other, leads through all orders of some things and back.
+    """Return a cycle of adjacent swaps (p, p + 1) through all permutations: Steinhaus-Johnson-Trotter order.
 
-    The last one wanders from end to end, and whenever it has arrived, the others take a step.
+    The last element sweeps from end to end, and the others take one step after each sweep.
     """
     if count < 3:
         return (0, 0) if count == 2 else ()
     steps: list[int] = []
-    is_low = False
+    is_in_front = False
     for step in round_of_exchanges(count - 1):
-        steps += range(count - 1) if is_low else reversed(range(count - 1))
-        is_low = not is_low
-        steps.append(step + is_low)  # while the last one stands in front, the others stand one place behind
+        steps += range(count - 1) if is_in_front else reversed(range(count - 1))
+        is_in_front = not is_in_front
+        steps.append(step + is_in_front)  # with the last element in front, the others are shifted by one
     return tuple(steps)
 
 
 class Actions:
-    """What renamings do to things that are numbered, such as rule instances: made of what is known of a few of them.
+    """The action of the group on numbered objects, such as rule instances.
 
-    images: for each symmetry that was proved, what each thing becomes.
+    images: for each proved symmetry, the image of each object. All other permutations are composed from these.
     """
 
     def __init__(self, group: Group, images: Mapping[Order, NDArray[np.int64]]) -> None:
         self._group, self._known = group, dict(images)
         self._known[tuple(range(group.nodes))] = np.arange(next(iter(images.values())).size)
 
-    def __call__(self, to: Order) -> NDArray[np.int64]:
-        """What each thing becomes where each node k gets the name ``to[k]``."""
-        found = self._known.get(to)
-        if found is None:
-            route = self._group.route(to)
-            if route == [to]:  # an exchange: of both with the first node of their class, and back
-                i, j = (node for node, name in enumerate(to) if node != name)
-                first = next(some[0] for some in self._group.classes if i in some)
-                route = [exchange(self._group.nodes, first, node) for node in (i, j, i)]
-            found = self(tuple(range(self._group.nodes)))
-            for move in route:
-                found = self(move)[found]
-            self._known[to] = found
-        return found
+    def __call__(self, permutation: Order) -> NDArray[np.int64]:
+        """Return the image of each object under ``permutation``."""
+        images = self._known.get(permutation)
+        if images is None:
+            factors = self._group.route(permutation)
+            if factors == [permutation]:  # (i j) = (f i)(f j)(f i), where f is the first node of their class
+                i, j = (node for node, name in enumerate(permutation) if node != name)
+                first = next(members[0] for members in self._group.classes if i in members)
+                factors = [exchange(self._group.nodes, first, node) for node in (i, j, i)]
+            images = self(tuple(range(self._group.nodes)))
+            for factor in factors:
+                images = self(factor)[images]
+            self._known[permutation] = images
+        return images
 
 
-def all_made_of(turns: Iterable[Order], nodes: int) -> Iterator[Order]:
-    """All renamings that can be made of some, that which changes nothing first."""
-    same, generators = tuple(range(nodes)), list(turns)
-    found = {same}
-    waiting = [same]
-    for names in waiting:
-        yield names
-        for turn in generators:
-            other = tuple(turn[name] for name in names)
-            if other not in found:
-                found.add(other)
-                waiting.append(other)
+def all_made_of(permutations: Iterable[Order], nodes: int) -> Iterator[Order]:
+    """Yield the group generated by ``permutations``, starting with the identity."""
+    identity, generators = tuple(range(nodes)), list(permutations)
+    seen = {identity}
+    queue = [identity]
+    for element in queue:
+        yield element
+        for generator in generators:
+            product = tuple(generator[name] for name in element)
+            if product not in seen:
+                seen.add(product)
+                queue.append(product)

@@ -1,8 +1,8 @@
-"""One state for all that differ in the names of nodes alone: its canonical form, and steps from one to the next.
+"""Canonicalization: maps each state to the representative of its orbit.
 
-Nodes that can be exchanged are sorted by a number for what is said of them, whatever their names. Those with equal
-numbers are put in all orders, unless their exchanges change nothing, and a ring is turned all the way round: the least
-state that is seen on the way is the canonical form.
+Interchangeable nodes are first sorted by a permutation-invariant key. Nodes with equal keys are then tried in all
+orders, unless swapping them changes nothing. On a ring, all elements of the group are tried. The lexicographically
+least state encountered is the representative.
 """
 
 from __future__ import annotations
@@ -15,229 +15,224 @@ from conclave.search.memory.kernels_look import bring_state
 from conclave.search.memory.kernels_parts import copy_words
 
 _LOW = 0xFFFFFFFF
-_MANY = 8  # orders; to count fewer would cost threads more than to try them
+_MANY = 8  # for fewer permutations, the atomic counter would cost more than trying them
 SAME_NAMES = 0xFEDCBA9876543210
 
 
 class Symmetry(Struct, lines=True):
-    """A group of renamings of the nodes of a model."""
+    """A permutation group on the nodes, with native functions that apply its generators."""
 
-    step: int  # address of the steps of the model
-    words: int  # of a state
+    step: int  # address of the model's step function
+    words: int  # words per state
     nodes: int
-    orbits: Longs  # by number of renamings that leave a state as it is, how many states differ from it in names alone
-    keys: int  # address of the function that writes a number for each node; 0 if no two can be exchanged
-    following: Longs  # by node, the next one that it can be exchanged with, or -1
-    exchanges: Longs  # by pair of such nodes, the address of the function that exchanges them
-    rounds: Longs  # by number of nodes that are put in all orders, the first of the exchanges that do so, and their end
-    moves: Longs  # of these rounds: which node of those is exchanged with the next one
-    steps: Longs  # all the way round a ring: addresses of functions that rename; 0 at the end
-    reached: Words  # by such step: what nodes were called at first that are called 0, 1, ... then
-    orders: int = on_a_line()  # of nodes with equal numbers that were tried, where they were many
+    orbits: Longs  # by size of a state's stabilizer: the size of its orbit
+    keys: int  # address of the function that writes each node's key; 0 if no nodes are interchangeable
+    following: Longs  # by node: the next node of its class, or -1
+    exchanges: Longs  # by pair of interchangeable nodes: address of the function that swaps them
+    rounds: Longs  # by number of tied nodes: where their cycle of swaps starts in ``moves``
+    moves: Longs  # the concatenated cycles of adjacent swaps
+    steps: Longs  # for a ring: addresses of the functions that walk through the group, then 0
+    reached: Words  # by step of that walk: the original names of the nodes
+    orders: int = on_a_line()  # permutations tried to break large ties
 
 
 @kernel
-def canonical(symmetry: Symmetry, state: int, room: int) -> tuple[int, Word]:
-    """Rename the state at an address to its canonical form; how many renamings leave that as it is, and the old names.
+def canonical(symmetry: Symmetry, state: int, buffer: int) -> tuple[int, Word]:
+    """Canonicalize a state in place. Return the size of its stabilizer and the nodes' old names, four bits each.
 
-    room: address of memory for a state and a number for each node. Names: those that the nodes 0, 1, ... had before, in
-    four bits each.
+    buffer: space for one state and one word per node.
     """
     words = symmetry.words
     nodes = symmetry.nodes
     names = Word(SAME_NAMES)
-    same = 1
+    stabilizer = 1
     if symmetry.keys != 0:
-        keys = Words(room + 8 * words)
+        keys = Words(buffer + 8 * words)
         following = symmetry.following
         call_check(symmetry.keys, state, int(keys))
         for i in range(nodes):
-            least = i
+            smallest = i
             j = following[i]
             while j >= 0:
-                if keys[j] < keys[least]:
-                    least = j
+                if keys[j] < keys[smallest]:
+                    smallest = j
                 j = following[j]
-            if least != i:
-                call_check(symmetry.exchanges[i * nodes + least], state, state)
+            if smallest != i:
+                call_check(symmetry.exchanges[i * nodes + smallest], state, state)
                 key = keys[i]
-                keys[i] = keys[least]
-                keys[least] = key
-                names = exchanged(names, i, least)
-        same, names = in_all_orders(symmetry, state, room, names)
-        return same, names
+                keys[i] = keys[smallest]
+                keys[smallest] = key
+                names = exchanged(names, i, smallest)
+        stabilizer, names = in_all_orders(symmetry, state, buffer, names)
+        return stabilizer, names
     best = -1
-    at = 0
-    copy_words(state, room, words)
-    while symmetry.steps[at] != 0:
-        call_check(symmetry.steps[at], room, room)
-        order = compare(room, state, words)
+    step = 0
+    copy_words(state, buffer, words)
+    while symmetry.steps[step] != 0:
+        call_check(symmetry.steps[step], buffer, buffer)
+        order = compare(buffer, state, words)
         if order == 0:
-            same += 1
+            stabilizer += 1
         if order < 0:
-            same = 1
-            best = at
-            copy_words(room, state, words)
-        at += 1
+            stabilizer = 1
+            best = step
+            copy_words(buffer, state, words)
+        step += 1
     if best >= 0:
         names = symmetry.reached[best]
-    return same, names
+    return stabilizer, names
 
 
 @kernel
-def in_all_orders(symmetry: Symmetry, state: int, room: int, names: Word) -> tuple[int, Word]:
-    """Bring nodes of which the same is said, and which are sorted already, into the order that gives the least state.
-
-    Returns what ``canonical`` does; names: those that the nodes of the state had before.
-    """
+def in_all_orders(symmetry: Symmetry, state: int, buffer: int, names: Word) -> tuple[int, Word]:
+    """Permute each run of sorted nodes with equal keys to minimize the state. Return as ``canonicalize`` does."""
     words = symmetry.words
     nodes = symmetry.nodes
     following = symmetry.following
-    keys = Words(room + 8 * words)
-    first = 0  # masks of the nodes that begin a row of several alike, and of those that stand in one behind another
-    behind = 0
-    same = 1
+    keys = Words(buffer + 8 * words)
+    run_starts = 0  # masks of the nodes that start a run worth permuting, and that continue a run
+    in_run = 0
+    stabilizer = 1
     for i in range(nodes):
-        if behind >> i & 1 == 0:
+        if in_run >> i & 1 == 0:
             count = 1
             changes = 0
             j = i
             while following[j] >= 0 and keys[max(following[j], 0)] == keys[j]:
                 if changes == 0:
-                    copy_words(state, room, words)
-                    call_check(symmetry.exchanges[j * nodes + following[j]], room, room)
-                    changes = compare(room, state, words)
+                    copy_words(state, buffer, words)
+                    call_check(symmetry.exchanges[j * nodes + following[j]], buffer, buffer)
+                    changes = compare(buffer, state, words)
                 j = following[j]
-                behind |= 1 << j
+                in_run |= 1 << j
                 count += 1
             if changes != 0:
-                first |= 1 << i
+                run_starts |= 1 << i
             elif count > 1:
-                same *= symmetry.rounds[count + 1] - symmetry.rounds[count]
-    if first == 0:
-        return same, names
-    alike = 0
+                stabilizer *= symmetry.rounds[count + 1] - symmetry.rounds[count]
+    if run_starts == 0:
+        return stabilizer, names
+    tied = 0
     for i in range(nodes):
         if following[i] >= 0 and keys[i] == keys[max(following[i], 0)]:
-            alike |= 1 << i
+            tied |= 1 << i
     for i in range(nodes):
-        keys[i] = Word(0)  # from here on, how far the round of a row has come that begins there
-    copy_words(state, room, words)
-    now = names
-    fixed = 1
+        keys[i] = Word(0)  # from here on: the position of the run starting at i in its cycle of swaps
+    copy_words(state, buffer, words)
+    current = names
+    matches = 1
     tried = 0
     i = 0
     while i < nodes:
-        if first >> i & 1 == 0:
+        if run_starts >> i & 1 == 0:
             i += 1
             continue
         count = 1
         j = i
-        while alike >> j & 1 == 1:
+        while tied >> j & 1 == 1:
             j = following[j]
             count += 1
-        at = int(keys[i])
+        position = int(keys[i])
         j = i
-        for _ in range(symmetry.moves[symmetry.rounds[count] + at]):
+        for _ in range(symmetry.moves[symmetry.rounds[count] + position]):
             j = following[j]
-        call_check(symmetry.exchanges[j * nodes + following[j]], room, room)
+        call_check(symmetry.exchanges[j * nodes + following[j]], buffer, buffer)
         tried += 1
-        now = exchanged(now, j, following[j])
-        if at + 1 == symmetry.rounds[count + 1] - symmetry.rounds[count]:
-            keys[i] = Word(0)  # it is back where it began: the next row takes a step
+        current = exchanged(current, j, following[j])
+        if position + 1 == symmetry.rounds[count + 1] - symmetry.rounds[count]:
+            keys[i] = Word(0)  # the cycle is complete: carry into the next run
             i += 1
             continue
-        keys[i] = Word(at + 1)
+        keys[i] = Word(position + 1)
         i = 0
-        order = compare(room, state, words)
+        order = compare(buffer, state, words)
         if order == 0:
-            fixed += 1
+            matches += 1
         if order < 0:
-            fixed = 1
-            names = now
-            copy_words(room, state, words)
+            matches = 1
+            names = current
+            copy_words(buffer, state, words)
     if tried > _MANY:
         add_shared(address_of(symmetry.orders), tried)
-    return same * fixed, names
+    return stabilizer * matches, names
 
 
 @kernel
 def exchanged(names: Word, i: int, j: int) -> Word:
-    """The names with two of them in each other's place."""
-    name = (names >> Word(4 * i) ^ names >> Word(4 * j)) & 15
-    return names ^ (name << Word(4 * i) | name << Word(4 * j))
+    difference = (names >> Word(4 * i) ^ names >> Word(4 * j)) & 15
+    return names ^ (difference << Word(4 * i) | difference << Word(4 * j))
 
 
 @kernel
-def compare(one: int, other: int, words: int) -> int:
-    """Whether the first of two states is the lesser one (-1), the same (0) or the greater one."""
+def compare(lhs: int, rhs: int, words: int) -> int:
+    """Compare two states lexicographically, and return -1, 0 or 1."""
     for k in range(words):
-        a = load(one + 8 * k)
-        b = load(other + 8 * k)
+        a = load(lhs + 8 * k)
+        b = load(rhs + 8 * k)
         if a != b:
             return -1 if a < b else 1
     return 0
 
 
 @export
-def bring_to_canonical(symmetry: Symmetry, states: int, count: int, names: Words, room: int) -> int:
-    """Bring states at an address to their canonical form, and write the names that their nodes had before."""
+def bring_to_canonical(symmetry: Symmetry, states: int, count: int, names: Words, buffer: int) -> int:
+    """Canonicalize states in place, and write the old names of their nodes."""
     for k in range(count):
-        _, before = canonical(symmetry, states + 8 * symmetry.words * k, room)
-        names[k] = before
+        _, old_names = canonical(symmetry, states + 8 * symmetry.words * k, buffer)
+        names[k] = old_names
     return 0
 
 
 @export
 def names_step(symmetry: Symmetry, state: int, out: int, names: Halves, skip: Word, kinds: int) -> int:
-    """As ``canonical_step``, but with the names before in place of labels; there may be eight nodes at most."""
-    got = call_step(symmetry.step, state, out, int(names), 0, kinds)
+    """Like ``canonical_step``, but write the old names instead of labels. Supports at most eight nodes."""
+    count = call_step(symmetry.step, state, out, int(names), 0, kinds)
     size = 8 * symmetry.words
-    for k in range(got):
-        _, before = canonical(symmetry, out + size * k, out + size * got)
-        names[k] = int(before)
-    return got
+    for k in range(count):
+        _, old_names = canonical(symmetry, out + size * k, out + size * count)
+        names[k] = int(old_names)
+    return count
 
 
 @export
 def canonical_step(symmetry: Symmetry, state: int, out: int, labels: int, skip: Word, kinds: int) -> int:
-    """What the model's own ``step`` does, with successors in canonical form; behind these, there must be room."""
-    got = call_step(symmetry.step, state, out, labels, skip, kinds)
-    if got >= 0:
-        made = (got & _LOW) - (got >> 32)
+    """Call the model's step function and canonicalize the successors. Uses the space after them as a buffer."""
+    result = call_step(symmetry.step, state, out, labels, skip, kinds)
+    if result >= 0:
+        count = (result & _LOW) - (result >> 32)
         size = 8 * symmetry.words
-        for k in range(made):
-            canonical(symmetry, out + size * k, out + size * made)
-    return got
+        for k in range(count):
+            canonical(symmetry, out + size * k, out + size * count)
+    return result
 
 
 @export
 def weigh_orbits(
     control: Control, scratch: Scratch, symmetry: Symmetry, index: int, begin: int, end: int, counts: Longs
 ) -> int:
-    """Add up how many states those of a shard from ``begin`` to ``end`` stand for, and what steps these have.
+    """Add the statistics of a range of representatives to ``counts``, weighted by the sizes of their orbits.
 
-    counts: states; quiescent ones; terminal ones; then for each rule the transitions, and for each the states with any.
+    counts: states, quiescent states, terminal states, then transitions by rule, then enabling states by rule.
     """
     rules = control.rules
     kind_of = control.kind_of
     labels = scratch.labels
     for state in range(begin, end):
-        here = bring_state(control, scratch, index, state)
-        stabilizer, _ = canonical(symmetry, here, scratch.out)
+        current = bring_state(control, scratch, index, state)
+        stabilizer, _ = canonical(symmetry, current, scratch.out)
         weight = symmetry.orbits[stabilizer]
         counts[0] += weight
-        got = call_step(symmetry.step, here, scratch.out, int(labels), 0, int(kind_of))
+        edges = call_step(symmetry.step, current, scratch.out, int(labels), 0, int(kind_of))
         situation = STUCK
         last = -1
-        for k in range(got):
+        for k in range(edges):
             rule = kind_of[labels[k]] >> GROUP_BITS
             counts[3 + rule] += weight
             if rule != last:
                 counts[3 + rules + rule] += weight
             last = rule
             situation = min(situation, control.situation_of[rule])
-        if situation != EVERY_STATE and got >= 0:
+        if situation != EVERY_STATE and edges >= 0:
             counts[1] += weight
             if situation == STUCK:
                 counts[2] += weight
@@ -248,9 +243,9 @@ def weigh_orbits(
 def count_orbits(
     control: Control, scratch: Scratch, symmetry: Symmetry, index: int, begin: int, end: int, counts: Longs
 ) -> int:
-    """Add up how many states those of a shard from ``begin`` to ``end`` stand for."""
+    """Add the orbit sizes of a range of representatives to ``counts[0]``."""
     for state in range(begin, end):
-        here = bring_state(control, scratch, index, state)
-        stabilizer, _ = canonical(symmetry, here, scratch.out)
+        current = bring_state(control, scratch, index, state)
+        stabilizer, _ = canonical(symmetry, current, scratch.out)
         counts[0] += symmetry.orbits[stabilizer]
     return 0

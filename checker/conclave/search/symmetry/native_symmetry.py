@@ -1,4 +1,4 @@
-"""A group of renamings as native code: what brings a state to its canonical form, and steps between such states."""
+"""Compiles a symmetry group to native code that permutes and canonicalizes states."""
 
 from __future__ import annotations
 
@@ -29,16 +29,16 @@ from conclave.search.symmetry.renaming import Renaming, cells_of
 _RENAME = ctypes.CFUNCTYPE(ctypes.c_int64, ctypes.c_void_p, ctypes.c_void_p)
 
 _ORDERS_AT_ONCE = 1 << 24
-"""At most so many renamings are tried between two looks at the deadlines."""
+"""Maximum number of permutations tried between two checks of the deadlines."""
 
 _MOST_VALUES = 256
-"""What becomes of a cell with no more values is looked up."""
+"""A cell with at most this many values is permuted by table lookup."""
 
 
 class NativeSymmetry:
-    """fields: what kernels are told. step, names_step: addresses of the kernels ``canonical_step`` and ``names_step``.
+    """Native code for a symmetry group. Its addresses are valid as long as this object lives.
 
-    Addresses are good as long as the object lives.
+    step, names_step: addresses of step functions that wrap the kernels ``canonical_step`` and ``names_step``.
     """
 
     def __init__(self, native: Native, node: Domain[Any], group: Group) -> None:
@@ -46,9 +46,11 @@ class NativeSymmetry:
         system, layout = native.system, native.layout
         terms, module = Terms(), Module()
         cells = cells_of(terms, system)
-        names: dict[Order, str] = {to: f"rename{k}" for k, to in enumerate([*group.exchanges.values(), *group.turns])}
-        for to, name in names.items():
-            renaming = Renaming(terms, node, to, lambda expr: _looked_up(terms, system, expr))
+        names: dict[Order, str] = {
+            permutation: f"rename{k}" for k, permutation in enumerate([*group.exchanges.values(), *group.turns])
+        }
+        for permutation, name in names.items():
+            renaming = Renaming(terms, node, permutation, lambda expr: _looked_up(terms, system, expr))
             function = Function(module, f"i64 @{name}(ptr %state, ptr %out)")
             renamed = renaming.state(system, cells, system.places)
             changed = {number: renamed[number] for number in system.variable_cells}
@@ -59,8 +61,8 @@ class NativeSymmetry:
         if group.exchanges:
             function = Function(module, "i64 @keys(ptr %state, ptr %out)")
             translator = NativeTranslator(function, layout)
-            for place, key in enumerate(node_keys(terms, system, node, group.nodes)):
-                _store(function, place, translator.one(key))
+            for index, key in enumerate(node_keys(terms, system, node, group.nodes)):
+                _store(function, index, translator.one(key))
             function.do("ret i64 0")
             module.add(function)
         self.fields = Symmetry.new(step=native.step, words=layout.words, nodes=group.nodes)
@@ -70,70 +72,70 @@ class NativeSymmetry:
         self.group = group
         self.step = self._code.address("canonical_step")
         self.names_step = self._code.address("names_step")
-        self._renamings = {to: self._code.address(name) for to, name in names.items()}
+        self._renamings = {permutation: self._code.address(name) for permutation, name in names.items()}
         self._describe(group, self._renamings)
 
     def _describe(self, group: Group, renamings: dict[Order, int]) -> None:
         nodes = group.nodes
         exchanges = np.zeros(nodes * nodes, np.int64)
-        for (i, j), to in group.exchanges.items():
-            exchanges[i * nodes + j] = renamings[to]
+        for (i, j), permutation in group.exchanges.items():
+            exchanges[i * nodes + j] = renamings[permutation]
         rounds = [round_of_exchanges(count) for count in range(max(map(len, group.classes)) + 1)]
         self._arrays = {
             "orbits": group.size // np.maximum(np.arange(group.size + 1), 1),
             "following": np.array(group.following, np.int64),
             "exchanges": exchanges,
             "rounds": np.cumsum([0, *map(len, rounds)]),
-            "moves": np.array([*(move for one in rounds for move in one), 0], np.int64),
-            "steps": np.array([*(renamings[to] for to in group.walk), 0], np.int64),
+            "moves": np.array([*(move for cycle in rounds for move in cycle), 0], np.int64),
+            "steps": np.array([*(renamings[permutation] for permutation in group.walk), 0], np.int64),
             "reached": np.array([*(packed(names) for names in names_on(group.walk, nodes)), 0], np.uint64),
         }
         self.fields.set(keys=self._code.address("keys") if group.exchanges else 0, **self._arrays)
 
     @property
     def room(self) -> int:
-        """How many states more than successors have to fit into the memory that a step writes to."""
+        """The buffer that canonicalization needs after the successors, measured in states."""
         return 1 + -(-self.fields.nodes // self.fields.words)
 
     def canonical(self, states: NDArray[np.uint64]) -> tuple[NDArray[np.uint64], NDArray[np.uint64]]:
-        """The canonical forms of packed states, (states, words), and the names before, packed: see ``canonical``."""
-        found, names = np.array(states, np.uint64, order="C"), np.empty(len(states), np.uint64)
-        room = np.empty(self.fields.words + self.fields.nodes, np.uint64)
-        at_once = max(1, _ORDERS_AT_ONCE // self.group.size)
-        for begin in range(0, len(found), at_once):
+        """Return the representatives of packed states and, for each, the packed old names of its nodes."""
+        representatives, names = np.array(states, np.uint64, order="C"), np.empty(len(states), np.uint64)
+        buffer = np.empty(self.fields.words + self.fields.nodes, np.uint64)
+        chunk_size = max(1, _ORDERS_AT_ONCE // self.group.size)
+        for begin in range(0, len(representatives), chunk_size):
             if begin:
                 keep_going()
-            some = found[begin : begin + at_once]
-            self.kernels.bring_to_canonical(self.fields, some, len(some), names[begin:], room)
-        return found, names
+            chunk = representatives[begin : begin + chunk_size]
+            self.kernels.bring_to_canonical(self.fields, chunk, len(chunk), names[begin:], buffer)
+        return representatives, names
 
-    def renamed(self, state: NDArray[np.uint64], to: Order) -> NDArray[np.uint64]:
-        """A packed state in which each node k has the name ``to[k]``."""
-        found = np.array(state, np.uint64)
-        for move in self.group.route(to):
-            _RENAME(self._renamings[move])(found.ctypes.data, found.ctypes.data)
-        return found
+    def renamed(self, state: NDArray[np.uint64], permutation: Order) -> NDArray[np.uint64]:
+        """Return a copy of a packed state in which each node k is renamed to ``permutation[k]``."""
+        permuted = np.array(state, np.uint64)
+        for factor in self.group.route(permutation):
+            _RENAME(self._renamings[factor])(permuted.ctypes.data, permuted.ctypes.data)
+        return permuted
 
 
 def packed(names: Sequence[int]) -> int:
-    """Names in four bits each, as kernels have them."""
+    """Pack node names into one word, four bits each."""
     return sum((name & 15) << 4 * k & (1 << 64) - 1 for k, name in enumerate(names))
 
 
 def unpacked(names: NDArray[Any], nodes: int) -> NDArray[np.uint8]:
-    """Such names, a row for each."""
+    """Unpack each word into a row of node names."""
     return (names.astype(np.uint64)[:, None] >> np.arange(0, 4 * nodes, 4, dtype=np.uint64) & np.uint64(15)).astype(
         np.uint8
     )
 
 
-def _store(function: Function, place: int, value: str) -> None:
-    address = function.value(f"getelementptr i64, ptr %out, i64 {place}")
+def _store(function: Function, index: int, value: str) -> None:
+    address = function.value(f"getelementptr i64, ptr %out, i64 {index}")
     function.do(f"store i64 {value}, ptr {address}, align 8")
 
 
 def _add_step(module: Module, name: str, slot: int, fields: int) -> None:
-    """Write a function like ``step``, which calls the kernel whose address is in a slot, with fields."""
+    """Emit a step function that passes ``fields`` to the kernel whose address is stored in ``slot``."""
     function = Function(module, f"i64 @{name}(ptr %state, ptr %out, ptr %labels, i64 %skip, ptr %kinds)")
     address = function.value(f"load ptr, ptr inttoptr (i64 {slot} to ptr), align 8")
     arguments = "ptr %state, ptr %out, ptr %labels, i64 %skip, ptr %kinds"
@@ -142,7 +144,7 @@ def _add_step(module: Module, name: str, slot: int, fields: int) -> None:
 
 
 def _looked_up(terms: Terms, system: TransitionSystem, expr: Expr) -> Expr:
-    """An expression of a single small cell as a table of its values."""
+    """Turn an expression over one small cell into a table lookup. Other expressions are returned unchanged."""
     numbers = cells_in([expr])
     if len(numbers) != 1 or expr.op is Op.CELL:
         return expr

@@ -1,7 +1,7 @@
-"""A number for each node that says what a state says of it, whatever the names of the nodes are.
+"""Permutation-invariant sort keys: for each node, a hash of the facts that a state holds about it.
 
-Nodes that change their names take their numbers with them. So nodes may be sorted by these, and states that differ in
-names alone become the same state, but for nodes with equal numbers.
+A renamed node keeps its key. Sorting nodes by key thus maps all states of an orbit to the same state, up to the order
+of nodes with equal keys.
 """
 
 from __future__ import annotations
@@ -19,112 +19,119 @@ from conclave.language.network import Network
 from conclave.search.symmetry.renaming import cells_of
 
 MOST_VALUES = 256
-"""Of a cell with more values, nothing is said."""
+"""Cells with more values do not contribute to keys."""
 
 _BITS = 31
 
 Said = tuple[Any, tuple[int, ...]]
-"""Something said, without the names, and the nodes that it is said of."""
+"""A description that names no node, and the nodes that it refers to."""
 
 
 def node_keys(terms: Terms, system: TransitionSystem, node: Domain[Any], nodes: int) -> list[Expr]:
-    """The number of each node."""
+    """Return an expression for the key of each node."""
     return _Reader(terms, system, node, nodes).keys
 
 
 class _Reader:
-    """Goes through all cells, and adds up what they say of each node."""
+    """Traverses all variables and sums the weights of their facts about each node."""
 
     def __init__(self, terms: Terms, system: TransitionSystem, node: Domain[Any], nodes: int) -> None:
         self.terms, self.node = terms, node
         self.keys = [terms.int(0)] * nodes
         cells = cells_of(terms, system)
-        for name, (of, numbers) in system.places.items():
+        for name, (value_type, numbers) in system.places.items():
             declared = system.model.declared_variables.get(name)
             if declared is not None:
-                self._read(declared, of, [cells[number] for number in numbers], (name, ()), terms.true)
+                self._read(declared, value_type, [cells[number] for number in numbers], (name, ()), terms.true)
 
-    def _read(self, declared: Any, of: Any, leaves: Sequence[Expr], so_far: Said, there: Expr) -> None:
-        """Add what some leaves say. there: whether they say anything."""
+    def _read(self, declared: Any, value_type: Any, leaves: Sequence[Expr], prefix: Said, is_present: Expr) -> None:
+        """Add the facts in the leaves of one value, under the condition ``is_present``."""
         terms = self.terms
         if all(leaf.is_const for leaf in leaves):
             return
         if isinstance(declared, domains.Variable):
-            self._read(declared.of, of, leaves, so_far, there)
-        elif isinstance(of, SaidType):
-            for message, leaf in zip(of.keys, leaves, strict=True):
+            self._read(declared.of, value_type, leaves, prefix, is_present)
+        elif isinstance(value_type, SaidType):
+            for message, leaf in zip(value_type.keys, leaves, strict=True):
                 self._add(
-                    leaf, 0, [[], [self._said(declared.carries, of.domain, of.domain.index(message), so_far)]], there
+                    leaf,
+                    0,
+                    [[], [self._said(declared.carries, value_type.domain, value_type.domain.index(message), prefix)]],
+                    is_present,
                 )
-        elif isinstance(of, types.MapType):
+        elif isinstance(value_type, types.MapType):
             is_network = isinstance(declared, Network)
-            width, inner = len(of.of.leaves), declared if is_network else declared.of
-            for k in range(len(of.keys)):
+            width, inner = len(value_type.of.leaves), declared if is_network else declared.of
+            for k in range(len(value_type.keys)):
                 if is_network:
-                    key = self._end(declared, k, so_far)
+                    key = self._end(declared, k, prefix)
                 else:
-                    key = self._said(declared.domain, of.domain, k, so_far)
-                self._read(inner, of.of, leaves[k * width : (k + 1) * width], key, there)
-        elif isinstance(of, types.RecordType):
-            for k, (name, part) in enumerate(declared.fields.items()):
-                own = leaves[of.starts[k] : of.starts[k + 1]]
-                self._read(part, of.types[k], own, ((so_far[0], name), so_far[1]), there)
-        elif isinstance(of, types.OptionalType) and not of.is_scalar:
-            self._add(leaves[0], 0, [[], [so_far]], there)
-            self._read(declared.of, of.of, leaves[1:], so_far, terms.and_(there, leaves[0]))
-        elif isinstance(of, types.SetType):
-            if of.size <= MOST_VALUES:
-                each = [self._said(declared.of, of.of, k, so_far) for k in range(of.of.size)]
-                masks = ([one for k, one in enumerate(each) if mask >> k & 1] for mask in range(of.size))
-                self._add(leaves[0], 0, list(masks), there)
-        elif isinstance(of, types.FifoType):
+                    key = self._said(declared.domain, value_type.domain, k, prefix)
+                self._read(inner, value_type.of, leaves[k * width : (k + 1) * width], key, is_present)
+        elif isinstance(value_type, types.RecordType):
+            for k, (name, field) in enumerate(declared.fields.items()):
+                field_leaves = leaves[value_type.starts[k] : value_type.starts[k + 1]]
+                self._read(field, value_type.types[k], field_leaves, ((prefix[0], name), prefix[1]), is_present)
+        elif isinstance(value_type, types.OptionalType) and not value_type.is_scalar:
+            self._add(leaves[0], 0, [[], [prefix]], is_present)
+            self._read(declared.of, value_type.of, leaves[1:], prefix, terms.and_(is_present, leaves[0]))
+        elif isinstance(value_type, types.SetType):
+            if value_type.size <= MOST_VALUES:
+                facts = [self._said(declared.of, value_type.of, k, prefix) for k in range(value_type.of.size)]
+                masks = ([fact for k, fact in enumerate(facts) if mask >> k & 1] for mask in range(value_type.size))
+                self._add(leaves[0], 0, list(masks), is_present)
+        elif isinstance(value_type, types.FifoType):
             length = terms.length(leaves[0])
-            self._add(length, 0, [[((so_far[0], k), so_far[1])] for k in range(of.capacity + 1)], there)
-        elif isinstance(of, types.BagType):
+            self._add(length, 0, [[((prefix[0], k), prefix[1])] for k in range(value_type.capacity + 1)], is_present)
+        elif isinstance(value_type, types.BagType):
             inner = declared.carries if isinstance(declared, Network) else declared.of
-            if of.of.is_numbered and 1 << of.of.bits < MOST_VALUES:
-                slots: list[list[Said]] = [[] for _ in range(1 + (1 << of.of.bits))]
-                for value in of.of.values():
-                    slots[1 + of.of.pack(value)] = [self._said(inner, of.of, of.of.index(value), so_far)]
+            if value_type.of.is_numbered and 1 << value_type.of.bits < MOST_VALUES:
+                slots: list[list[Said]] = [[] for _ in range(1 + (1 << value_type.of.bits))]
+                for value in value_type.of.values():
+                    slots[1 + value_type.of.pack(value)] = [
+                        self._said(inner, value_type.of, value_type.of.index(value), prefix)
+                    ]
                 for slot in leaves:
-                    self._add(slot, 0, slots, there)
-        elif of.size <= MOST_VALUES:
-            said = [[self._said(declared, of, k, so_far)] for k in range(of.size)]
-            self._add(leaves[0], of.leaves[0].low, said, there)
+                    self._add(slot, 0, slots, is_present)
+        elif value_type.size <= MOST_VALUES:
+            by_value = [[self._said(declared, value_type, k, prefix)] for k in range(value_type.size)]
+            self._add(leaves[0], value_type.leaves[0].low, by_value, is_present)
 
-    def _end(self, network: Network[Any, Any], place: int, so_far: Said) -> Said:
-        """What an end of links says, which may be a node or another party."""
-        what, nodes = so_far
-        if place < len(self.keys) and any(is_same(one, self.node) for one in network.ends):
-            return (what, "node"), (*nodes, place)
-        return (what, place), nodes
+    def _end(self, network: Network[Any, Any], index: int, prefix: Said) -> Said:
+        """Extend ``prefix`` by an endpoint of a link, which is a node or another party."""
+        path, nodes = prefix
+        if index < len(self.keys) and any(is_same(end, self.node) for end in network.ends):
+            return (path, "node"), (*nodes, index)
+        return (path, index), nodes
 
-    def _said(self, declared: Any, of: Any, place: int, so_far: Said) -> Said:
-        """What is said by the value at a place of a numbered type, behind what was said before."""
-        what, nodes = so_far
+    def _said(self, declared: Any, value_type: Any, index: int, prefix: Said) -> Said:
+        """Extend ``prefix`` by the value at ``index`` of an enumerable type."""
+        path, nodes = prefix
         if is_same(declared, self.node):
-            return (what, "node"), (*nodes, place)
-        if isinstance(of, types.OptionalType) and place:
-            return self._said(declared.of, of.of, place - 1, ((what, "some"), nodes))
-        if isinstance(of, types.RecordType):
-            for part, own, value in zip(declared.fields.values(), of.types, of.at(place), strict=True):
-                what, nodes = self._said(part, own, own.index(value), (what, nodes))
-            return what, nodes
-        return (what, place), nodes
+            return (path, "node"), (*nodes, index)
+        if isinstance(value_type, types.OptionalType) and index:
+            return self._said(declared.of, value_type.of, index - 1, ((path, "some"), nodes))
+        if isinstance(value_type, types.RecordType):
+            for field, field_type, value in zip(
+                declared.fields.values(), value_type.types, value_type.at(index), strict=True
+            ):
+                path, nodes = self._said(field, field_type, field_type.index(value), (path, nodes))
+            return path, nodes
+        return (path, index), nodes
 
-    def _add(self, number: Expr, low: int, said: Sequence[Sequence[Said]], there: Expr) -> None:
-        """Add to the numbers of the nodes what is said of them. said: by value of ``number``, from ``low`` on."""
+    def _add(self, number: Expr, low: int, by_value: Sequence[Sequence[Said]], is_present: Expr) -> None:
+        """Add the facts ``by_value[number - low]`` to the keys of the nodes that they mention."""
         terms = self.terms
         for node in range(len(self.keys)):
-            weights = [sum(_weight(what, nodes, node) for what, nodes in some if node in nodes) for some in said]
+            weights = [sum(_weight(path, nodes, node) for path, nodes in facts if node in nodes) for facts in by_value]
             if any(weights):
                 index = terms.sub(terms.number(number), terms.int(low))
-                weight = terms.ite(there, terms.pick(index, [terms.int(one) for one in weights]), terms.int(0))
+                weight = terms.ite(is_present, terms.pick(index, [terms.int(value) for value in weights]), terms.int(0))
                 self.keys[node] = terms.add(self.keys[node], weight)
 
 
-def _weight(what: Any, nodes: tuple[int, ...], node: int) -> int:
-    """A random number for what is said of a node, and perhaps of others: these are told apart, but not named."""
-    seen = tuple(-1 if one == node else nodes.index(one) for one in nodes)
-    digest = blake2b(repr((what, seen)).encode(), digest_size=8).digest()
+def _weight(path: Any, nodes: tuple[int, ...], node: int) -> int:
+    """Hash a fact as seen from ``node``. Other nodes are distinguished by position, not by name."""
+    pattern = tuple(-1 if other == node else nodes.index(other) for other in nodes)
+    digest = blake2b(repr((path, pattern)).encode(), digest_size=8).digest()
     return int.from_bytes(digest, "little") >> 64 - _BITS

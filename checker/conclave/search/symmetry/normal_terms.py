@@ -1,7 +1,7 @@
-"""Expressions in a normal form, in which most of those that are equal after a renaming are the same object.
+"""A normal form for expressions, in which most equalities between renamed terms become object identity.
 
-Masks are taken apart into their bits, a renamed node is looked up in a table, tables of tables become one, and what may
-stand in any order is sorted. What is not equal here may be equal all the same.
+Masks are split into bits, renamed nodes become table lookups, nested tables are fused, and commutative operands are
+sorted. The normal form is incomplete: distinct terms may still be equivalent.
 """
 
 from __future__ import annotations
@@ -17,16 +17,16 @@ _SORTED = frozenset({Op.AND, Op.OR, Op.MUL, Op.EQ})
 
 
 class NormalTerms(Terms):
-    """Makes expressions in normal form of others, see ``rebuild``."""
+    """A term factory that normalizes what it builds."""
 
     def __init__(self) -> None:
-        self._choices: dict[tuple[Any, ...], Expr] = {}  # what was made of choices, which may share much
-        self._extremes: dict[tuple[builtins.bool, Expr], list[Expr]] = {}  # of what something is the least or greatest
+        self._choices: dict[tuple[Any, ...], Expr] = {}  # cache for ``_distribute``
+        self._extremes: dict[tuple[builtins.bool, Expr], list[Expr]] = {}  # the operands of each min and max
         super().__init__()
 
-    def rebuild(self, root: Expr, cells: Mapping[builtins.int, Expr], known: dict[Expr, Expr]) -> Expr:
-        """An expression with other values of the cells. known: what was rebuilt with these before."""
-        return rebuilt(self, root, cells, known)
+    def rebuild(self, root: Expr, cells: Mapping[builtins.int, Expr], cache: dict[Expr, Expr]) -> Expr:
+        """Normalize ``root`` with ``cells`` substituted. ``cache`` must belong to this substitution."""
+        return rebuilt(self, root, cells, cache)
 
     # The order of arguments.
 
@@ -38,32 +38,32 @@ class NormalTerms(Terms):
         return super()._make(op, kind, args, data, low, high)
 
     def add(self, a: Expr, b: Expr) -> Expr:
-        """A sum; its parts are sorted, and a known one comes last."""
+        """Flatten and sort a sum, with the constant last."""
         if b.is_const and _is_table(a):
             return self.pick(a.args[0], [self.int(item.data + b.data) for item in a.args[1:]])
-        parts, known = [], 0
-        waiting = [a, b]
-        while waiting:
-            part = waiting.pop()
+        parts, constant = [], 0
+        stack = [a, b]
+        while stack:
+            part = stack.pop()
             if part.op is Op.ADD:
-                waiting += part.args
+                stack += part.args
             elif part.is_const:
-                known += part.data
+                constant += part.data
             else:
                 parts.append(part)
         parts.sort(key=_number)
         total = parts[0] if parts else self.int(0)
         for part in parts[1:]:
             total = self._make(Op.ADD, Kind.INT, (total, part), None, total.low + part.low, total.high + part.high)
-        return super().add(total, self.int(known)) if known else total
+        return super().add(total, self.int(constant)) if constant else total
 
-    # Tables: a choice between known numbers.
+    # Tables: picks among constants.
 
     def pick(self, index: Expr, items: Sequence[Expr]) -> Expr:
-        """An item; that of a table is in another order in the table's own index."""
-        if index.is_const:  # below a check that fails, it may be out of bounds: then any item will do
-            known: Expr = items[min(max(index.data, 0), len(items) - 1)]
-            return known
+        """Select an item. If ``index`` is itself a table, the two are fused."""
+        if index.is_const:  # under a failed bounds check, any item will do
+            item_at_index: Expr = items[min(max(index.data, 0), len(items) - 1)]
+            return item_at_index
         if _is_table(index):
             last = len(items) - 1
             return self.pick(index.args[0], [items[min(max(item.data, 0), last)] for item in index.args[1:]])
@@ -78,11 +78,11 @@ class NormalTerms(Terms):
         return super().pick(index, items)
 
     def narrow(self, a: Expr, low: builtins.int, high: builtins.int) -> Expr:
-        """The number itself: what is known of it is known of both sides."""
+        """Ignore the bounds, which hold on both sides of a comparison."""
         return a
 
     def eq(self, a: Expr, b: Expr) -> Expr:
-        """Whether two numbers are equal: of a table, whether its index is one of some; of masks, bit by bit."""
+        """Compare a table by its index, and masks bit by bit."""
         if a.kind is Kind.INT:
             if a.is_const:
                 a, b = b, a
@@ -105,44 +105,39 @@ class NormalTerms(Terms):
     def _same(self, a: Expr, b: Expr) -> Expr:
         return self.eq(self.truth(a), self.truth(b))
 
-    # Masks: their bits side by side.
+    # Masks: concatenations of bits.
 
     def _bit(self, mask: Expr, k: builtins.int) -> Expr:
         return self.extract(mask, k, 1)
 
     def _by_bit(self, operation: Callable[..., Expr], *masks: Expr) -> Expr:
-        """A mask each bit of which is made of the truth values of the bits of others."""
+        """Apply a Boolean operation to masks bit by bit."""
         width = max(mask.high for mask in masks).bit_length()
         bits = [operation(*(self.truth(self._bit(mask, k)) for mask in masks)) for k in range(width)]
         return self.concat([(self.number(bit), 1) for bit in bits])
 
     def bitand(self, a: Expr, b: Expr) -> Expr:
-        """The bits of both."""
         return self._by_bit(self.and_, a, b)
 
     def bitor(self, a: Expr, b: Expr) -> Expr:
-        """The bits of either."""
         return self._by_bit(self.or_, a, b)
 
     def bitxor(self, a: Expr, b: Expr) -> Expr:
-        """The bits of one of them only."""
         return self._by_bit(lambda x, y: self.not_(self.eq(x, y)), a, b)
 
     def bit(self, place: Expr) -> Expr:
-        """The mask of one bit."""
         if place.is_const or place.low < 0:
             return self.int(0) if place.high < 0 else super().bit(place)
         return self.concat([(self.number(self.eq(place, self.int(k))), 1) for k in range(place.high + 1)])
 
     def popcount(self, a: Expr) -> Expr:
-        """The sum of the bits."""
         total = self.int(0)
         for k in range(a.high.bit_length()):
             total = self.add(total, self._bit(a, k))
         return total
 
     def extract(self, a: Expr, shift: builtins.int, width: builtins.int) -> Expr:
-        """Some bits, those of a choice chosen themselves."""
+        """Push the extraction into tables and conditionals."""
         if _is_table(a) and min(item.data for item in a.args[1:]) >= 0:
             return self.pick(a.args[0], [Terms.extract(self, item, shift, width) for item in a.args[1:]])
         if a.op is Op.ITE:
@@ -150,60 +145,60 @@ class NormalTerms(Terms):
         return self.int(0) if a.low >= 0 and a.high >> shift == 0 else super().extract(a, shift, width)
 
     def concat(self, parts: Sequence[tuple[Expr, builtins.int]]) -> Expr:
-        """Parts side by side; all the parts of a number in their places are that number."""
+        """Concatenate bit fields. Consecutive slices that cover one number collapse to that number."""
         parts = [(part, width) for part, width in parts if width]
         if parts and parts[0][0].op is Op.EXTRACT:
-            whole, at = parts[0][0].args[0], 0
+            whole, offset = parts[0][0].args[0], 0
             for part, width in parts:
-                if part.op is not Op.EXTRACT or part.args[0] is not whole or part.data != (at, width):
+                if part.op is not Op.EXTRACT or part.args[0] is not whole or part.data != (offset, width):
                     break
-                at += width
+                offset += width
             else:
-                if whole.low >= 0 and whole.high < 1 << at:
+                if whole.low >= 0 and whole.high < 1 << offset:
                     return whole
         return super().concat(parts)
 
     def ite(self, condition: Expr, a: Expr, b: Expr) -> Expr:
-        """A choice; one of masks is made bit by bit, and that of the lower or the higher of two from the lowest up."""
+        """Normalize a conditional: min and max get sorted operands, and masks are selected field by field."""
         if condition.op in (Op.LT, Op.LE) and {a, b} == set(condition.args):
             return self._extreme(a is condition.args[0], a, b)
         if a.kind is Kind.INT and not (a.is_const or b.is_const):
-            (root, more), (other, less) = _summands(a), _summands(b)
-            if root is other and more != less:
-                return self.add(root, self.ite(condition, self.int(more), self.int(less)))
+            (a_base, a_offset), (b_base, b_offset) = _summands(a), _summands(b)
+            if a_base is b_base and a_offset != b_offset:
+                return self.add(a_base, self.ite(condition, self.int(a_offset), self.int(b_offset)))
         if a.kind is Kind.INT and a is not b and not condition.is_const:
             if a.op is Op.CONCAT or b.op is Op.CONCAT:
                 widths = (a if a.op is Op.CONCAT else b).data
                 if min(a.low, b.low) >= 0 and max(a.high, b.high) < 1 << sum(widths):
                     return self._by_part(condition, a, b, widths)
             if condition.op is Op.EQ and (a.is_const, b.is_const, condition.args[1].is_const) == (True, True, True):
-                bit = condition.args[0]  # 0 if it is 0, otherwise 1
+                bit = condition.args[0]  # ``0 if bit == 0 else 1`` is the bit itself
                 if (bit.low, bit.high, condition.args[1].data, a.data, b.data) == (0, 1, 0, 0, 1):
                     return bit
         return super().ite(condition, a, b)
 
-    def _extreme(self, is_least: builtins.bool, *among: Expr) -> Expr:
-        """The least or the greatest of some numbers, which may be such themselves."""
-        parts = {part for one in among for part in self._extremes.get((is_least, one), (one,))}
-        found, *rest = ordered = sorted(parts, key=_number)
+    def _extreme(self, is_min: builtins.bool, *operands: Expr) -> Expr:
+        """Build a minimum or maximum, flattening nested ones."""
+        parts = {part for operand in operands for part in self._extremes.get((is_min, operand), (operand,))}
+        result, *rest = ordered = sorted(parts, key=_number)
         for part in rest:
-            found = super().ite(self.lt(part, found) if is_least else self.lt(found, part), part, found)
-        self._extremes[is_least, found] = ordered
-        return found
+            result = super().ite(self.lt(part, result) if is_min else self.lt(result, part), part, result)
+        self._extremes[is_min, result] = ordered
+        return result
 
-    def _of_choice(self, choice: Expr, key: tuple[Any, ...], make: Callable[[Expr], Expr]) -> Expr:
-        """The choice between what is made of both sides."""
-        found = self._choices.get((choice, *key))
-        if found is None:
+    def _of_choice(self, choice: Expr, key: tuple[Any, ...], apply: Callable[[Expr], Expr]) -> Expr:
+        """Apply a function to both branches of a conditional, memoized under ``key``."""
+        result = self._choices.get((choice, *key))
+        if result is None:
             condition, a, b = choice.args
-            found = self._choices[(choice, *key)] = self.ite(condition, make(a), make(b))
-        return found
+            result = self._choices[(choice, *key)] = self.ite(condition, apply(a), apply(b))
+        return result
 
     def _by_part(self, condition: Expr, a: Expr, b: Expr, widths: Sequence[builtins.int]) -> Expr:
-        parts, at = [], 0
+        parts, offset = [], 0
         for width in widths:
-            parts.append((self.ite(condition, self.extract(a, at, width), self.extract(b, at, width)), width))
-            at += width
+            parts.append((self.ite(condition, self.extract(a, offset, width), self.extract(b, offset, width)), width))
+            offset += width
         return self.concat(parts)
 
 
@@ -212,7 +207,7 @@ def _number(expr: Expr) -> int:
 
 
 def _summands(expr: Expr) -> tuple[Expr, int]:
-    """A number without what is known to be added to it, and that."""
+    """Split ``x + c`` into x and the constant c, which may be 0."""
     return (expr.args[0], expr.args[1].data) if expr.op is Op.ADD and expr.args[1].is_const else (expr, 0)
 
 

@@ -1,11 +1,11 @@
-"""Whether a renaming of the nodes is a symmetry of a model, for certain.
+"""Proves that a permutation of the nodes is a symmetry of a model.
 
-It is one if it maps the initial states onto themselves, keeps what is asked of states, and each step of the renamed
-state is a step of the state, renamed: an instance of the same rule is possible, at fault and sends as much, and every
-cell is the same afterwards. Then whatever can happen in a state can happen in the renamed one, under other names.
+A permutation is a symmetry if it maps the initial states onto themselves, preserves all predicates, and commutes with
+the steps. That is, each instance has a counterpart of the same rule that, in the permuted state, has the same guard,
+error condition and message count, and produces the permuted successor.
 
-Most expressions are the same object in normal form. Of the rest Z3 is asked, about every state of the right types. If
-it does not know, the answer is no.
+Most of the expressions to compare are identical in normal form. Z3 compares the rest over all well-typed states. If it
+cannot decide, the permutation is rejected.
 """
 
 from __future__ import annotations
@@ -31,7 +31,7 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True)
 class Proved:
-    """A symmetry. renamed: what the cells are afterwards. images: which instance each instance becomes."""
+    """The permuted cells, the cache of terms rebuilt over them, and the image of each instance."""
 
     renamed: Cells
     known: dict[Expr, Expr]
@@ -39,13 +39,16 @@ class Proved:
 
 
 class Prover:
-    """Proves symmetries of a system whose nodes are the values of a type, given by its declaration.
+    """Proves symmetries of ``system``, whose nodes are the values of the domain ``node``.
 
-    is_refuted: may tell of a renaming, before any proof is tried, that it is no symmetry.
+    is_refuted: a quick test that may reject a permutation before a proof is attempted.
     """
 
     def __init__(
-        self, system: TransitionSystem, node: Domain[Any], is_refuted: Callable[[Order], bool] = lambda to: False
+        self,
+        system: TransitionSystem,
+        node: Domain[Any],
+        is_refuted: Callable[[Order], bool] = lambda permutation: False,
     ) -> None:
         self._is_refuted = is_refuted
         self.system, self.node = system, node
@@ -53,55 +56,54 @@ class Prover:
         self._cells = cells_of(self._terms, system)
         self._known: dict[Expr, Expr] = {}
         self.proved: dict[tuple[int, ...], Proved] = {}
-        """All symmetries that have been proved."""
 
     @cached_property
     def _same(self) -> SameSteps:
-        """Made, and Z3 loaded with it, only for a renaming that is not refuted at once."""
+        """Created lazily, so that Z3 is not loaded if all permutations are refuted at once."""
         from conclave.search.symmetry.same_steps import SameSteps
 
         return SameSteps(self.system, self._terms)
 
-    def is_symmetry(self, to: Sequence[int]) -> bool:
-        """Whether it makes no difference that each node k gets the name ``to[k]``."""
+    def is_symmetry(self, permutation: Sequence[int]) -> bool:
+        """Return whether renaming each node k to ``permutation[k]`` is provably a symmetry."""
         system = self.system
         try:
-            renaming = Renaming(self._terms, self.node, to)
-            keeps_known = (
+            renaming = Renaming(self._terms, self.node, permutation)
+            constant_checks = (
                 self._keeps_constants(renaming.state(system, self._cells, [name])) for name in self._known_names
             )
-            if not all(keeps_known) or self._is_refuted(tuple(to)):
-                return False  # which is seen at once
+            if not all(constant_checks) or self._is_refuted(tuple(permutation)):
+                return False  # the cheap checks come first
             renamed = renaming.state(system, self._cells, system.places)
             if not (self._keeps_constants(renamed) and self._keeps_initial(renamed)):
                 return False
-            known: dict[Expr, Expr] = {}
-            asked = [*system.predicates, *([system.start] if system.start is not None else [])]
-            if not all(self._keeps(predicate, renamed, known) for predicate in asked):
+            cache: dict[Expr, Expr] = {}
+            predicates = [*system.predicates, *([system.start] if system.start is not None else [])]
+            if not all(self._keeps(predicate, renamed, cache) for predicate in predicates):
                 return False
             before = [self._then_renamed(renaming, renamed, instance) for instance in system.instances]
-            after = [self._of_renamed(renamed, known, instance) for instance in system.instances]
+            after = [self._of_renamed(renamed, cache, instance) for instance in system.instances]
             images = self._same.images(before, after, renamed)
         except (Unknown, TooLarge, RecursionError):
             return False
         if images is None:
             return False
-        self.proved[tuple(to)] = Proved(renamed, known, tuple(images))
+        self.proved[tuple(permutation)] = Proved(renamed, cache, tuple(images))
         return True
 
     @cached_property
     def _known_names(self) -> list[str]:
-        """The variables that never change, small ones first: most renamings fail with the names that nodes have."""
+        """The constant variables, smallest first: most permutations already fail on the nodes' identifiers."""
         system = self.system
-        known = [name for name, (_, numbers) in system.places.items() if system.constants.keys() >= {*numbers}]
-        return sorted(known, key=lambda name: len(system.places[name][1]))
+        names = [name for name, (_, numbers) in system.places.items() if system.constants.keys() >= {*numbers}]
+        return sorted(names, key=lambda name: len(system.places[name][1]))
 
-    def becomes(self, one: Predicate, other: Predicate, to: Sequence[int]) -> bool:
-        """Whether ``other`` says of the renamed state what ``one`` says of the state; the symmetry has been proved."""
-        proved, terms = self.proved[tuple(to)], self._terms
+    def becomes(self, source: Predicate, target: Predicate, permutation: Sequence[int]) -> bool:
+        """Return whether ``target`` in the permuted state equals ``source`` in the original, for a proved symmetry."""
+        proved, terms = self.proved[tuple(permutation)], self._terms
         pairs = [
-            (self._as_it_is(mine), terms.rebuild(its, proved.renamed, proved.known))
-            for mine, its in ((one.fault, other.fault), (one.value, other.value))
+            (self._as_it_is(original), terms.rebuild(image, proved.renamed, proved.known))
+            for original, image in ((source.fault, target.fault), (source.value, target.value))
         ]
         return self._same.are_equal(pairs)
 
@@ -115,30 +117,29 @@ class Prover:
         return all(self.system.constants[number] == value for number, value in zip(numbers, values, strict=True))
 
     def _keeps_initial(self, renamed: Cells) -> bool:
-        """Whether the initial values of each variable are mapped onto themselves.
+        """Return whether the initial values of each variable are closed under the permutation.
 
-        Where a variable starts with any value, or with all orders of some, they are.
+        Only listed values need a check: "any value" and "all orders" are always closed.
         """
         cells: list[Any] = [self.system.constants.get(cell.number) for cell in self.system.cells]
         for name, values in self.system.model.initial_values.items():
             if values.kind is InitialKind.LISTED:
-                of, numbers = self.system.places[name]
+                value_type, numbers = self.system.places[name]
                 listed = set(values.listed)
                 for value in listed:
                     keep_going()
-                    for number, leaf in zip(numbers, of.split(value), strict=True):
+                    for number, leaf in zip(numbers, value_type.split(value), strict=True):
                         cells[number] = leaf
-                    if of.join(evaluate([renamed[number] for number in numbers], cells)) not in listed:
+                    if value_type.join(evaluate([renamed[number] for number in numbers], cells)) not in listed:
                         return False
         return True
 
-    def _keeps(self, predicate: Predicate, renamed: Cells, known: dict[Expr, Expr]) -> bool:
-        """Whether a question has the same answer after the renaming."""
-        fault, value = self._as_it_is(predicate.fault), self._as_it_is(predicate.value)
+    def _keeps(self, predicate: Predicate, renamed: Cells, cache: dict[Expr, Expr]) -> bool:
+        error, value = self._as_it_is(predicate.fault), self._as_it_is(predicate.value)
         return self._same.are_equal(
-            [(fault, self._terms.rebuild(predicate.fault, renamed, known))]
+            [(error, self._terms.rebuild(predicate.fault, renamed, cache))]
         ) and self._same.are_equal(
-            [(value, self._terms.rebuild(predicate.value, renamed, known))], self._terms.not_(fault)
+            [(value, self._terms.rebuild(predicate.value, renamed, cache))], self._terms.not_(error)
         )
 
     # Steps.
@@ -147,7 +148,6 @@ class Prover:
         return self._terms.rebuild(expr, self._cells, self._known)
 
     def _then_renamed(self, renaming: Renaming, renamed: Cells, instance: Instance) -> SeenStep:
-        """An instance, and then the renaming."""
         cells = dict(self._cells)
         cells.update((number, self._as_it_is(expr)) for number, expr in instance.updates.items())
         names = dict.fromkeys(self.system.cells[number].variable for number in instance.updates)
@@ -160,11 +160,10 @@ class Prover:
             message = renaming.message(declared, links.carries, self._as_it_is(message))
         return _seen(instance, self._as_it_is, message, after)
 
-    def _of_renamed(self, renamed: Cells, known: dict[Expr, Expr], instance: Instance) -> SeenStep:
-        """An instance in the renamed state."""
+    def _of_renamed(self, renamed: Cells, cache: dict[Expr, Expr], instance: Instance) -> SeenStep:
 
         def rebuilt(expr: Expr) -> Expr:
-            return self._terms.rebuild(expr, renamed, known)
+            return self._terms.rebuild(expr, renamed, cache)
 
         after = _changed({number: rebuilt(expr) for number, expr in instance.updates.items()}, renamed)
         message = None if instance.message_code is None else rebuilt(instance.message_code)
@@ -172,12 +171,19 @@ class Prover:
 
 
 def _seen(
-    instance: Instance, seen: Callable[[Expr], Expr], message: Expr | None, after: tuple[tuple[int, Expr], ...]
+    instance: Instance, rebuild: Callable[[Expr], Expr], message: Expr | None, after: tuple[tuple[int, Expr], ...]
 ) -> SeenStep:
     from conclave.search.symmetry.same_steps import SeenStep
 
-    said = [instance.guard, instance.fault, instance.sends, *([] if instance.raises is None else [instance.raises])]
-    return SeenStep(instance.rule, tuple(map(seen, said)), message, after, (instance.rule, instance.arguments))
+    observables = [
+        instance.guard,
+        instance.fault,
+        instance.sends,
+        *([] if instance.raises is None else [instance.raises]),
+    ]
+    return SeenStep(
+        instance.rule, tuple(map(rebuild, observables)), message, after, (instance.rule, instance.arguments)
+    )
 
 
 def _changed(cells: Cells, before: Cells) -> tuple[tuple[int, Expr], ...]:

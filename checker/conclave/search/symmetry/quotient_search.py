@@ -1,6 +1,6 @@
-"""All states of a model whose nodes are alike, of which one is looked at for all that differ in names alone.
+"""Search of the quotient under a symmetry group, which explores one representative per orbit.
 
-Everything is told as if all had been looked at: representatives are weighed, and runs go through states of the model.
+Results are reported for the unreduced model: counts are weighted by orbit size, and paths consist of concrete states.
 """
 
 from __future__ import annotations
@@ -16,15 +16,15 @@ from conclave.search.symmetry.native_symmetry import NativeSymmetry
 from conclave.search.symmetry.proof import Prover
 
 ORDERS_PER_TRANSITION = 4
-"""To try so many orders of nodes takes about as long as a transition of a search."""
+"""Trying this many permutations takes about as long as exploring one transition."""
 FREE_ORDERS = 10_000_000
-"""About half a second: the first levels have the most symmetric states, and pay least."""
+"""An allowance of about half a second for the first levels, where ties are most common and savings smallest."""
 
 
 class QuotientSearch(Search):
-    """Answers as the ``MemorySearch`` of all states does; ``quotient`` is that of the representatives.
+    """Presents ``quotient``, the search of representatives, as a search of all states.
 
-    Only ``fresh`` counts representatives: which rule leads to a state first depends on the order of the search.
+    Only ``fresh`` counts representatives, since it depends on the search order anyway.
     """
 
     def __init__(
@@ -35,19 +35,16 @@ class QuotientSearch(Search):
         initial: NDArray[np.uint64],
         before: MemorySearch | None = None,
     ) -> None:
-        """prover: has proved the symmetry. initial: the initial states of the model.
-
-        before: a search of all states that has come to some violations.
-        """
+        """``initial`` holds the concrete initial states. ``before`` is an unreduced search that found violations."""
         self.symmetry, self.prover, self.quotient, self.before = symmetry, prover, quotient, before
         self.runs = ConcreteRuns(symmetry, quotient, initial)
         self._paths: dict[tuple[int, int], tuple[NDArray[np.uint64], NDArray[np.uint32]]] = {}
         self._rules = quotient.control.rules
         self._expanded = np.zeros((SHARDS, 3 + 2 * (self._rules + 1)), np.int64)
-        """By shard, what ``weigh_orbits`` counts."""
+        """By shard, the counts of ``weigh_orbits``."""
         self._found = np.zeros((SHARDS, 1), np.int64)
         self._weighed = [(0, 0)] * SHARDS
-        """By shard, how many of the states expanded and found have been counted."""
+        """By shard, how many expanded and how many stored representatives have been counted."""
         self._scratches = [quotient.new_scratch() for _ in range(quotient.team.size)]
 
     # Progress.
@@ -68,7 +65,7 @@ class QuotientSearch(Search):
 
     @property
     def costs_more_than_it_saves(self) -> bool:
-        """Whether to try orders of nodes has taken longer than a search of all states takes to come as far."""
+        """Whether canonicalization has taken longer than an unreduced search would to get this far."""
         return self.symmetry.fields.orders > FREE_ORDERS + ORDERS_PER_TRANSITION * self.transitions
 
     def go_over_to(self, step: int, check: int) -> None:
@@ -76,30 +73,28 @@ class QuotientSearch(Search):
         self.quotient.go_over_to(self.symmetry.step, check)
 
     def _weigh(self) -> None:
-        """Count what the representatives stand for that are new, or have been expanded since."""
+        """Add the orbits of the representatives that were stored or expanded since the last call."""
         search, symmetry = self.quotient, self.symmetry.fields
         threads = search.workers
 
         def weigh(thread: int) -> int:
             scratch, kernels = self._scratches[thread].fields, search.kernels
             for k in range(thread, SHARDS, threads):
-                (expanded, found), shard = self._weighed[k], search.shards[k]
-                now = shard.fields.expanded, shard.states
-                kernels.weigh_orbits(search.control, scratch, symmetry, k, expanded, now[0], self._expanded[k])
-                kernels.count_orbits(search.control, scratch, symmetry, k, found, now[1], self._found[k])
-                self._weighed[k] = now
+                (expanded, stored), shard = self._weighed[k], search.shards[k]
+                current = shard.fields.expanded, shard.states
+                kernels.weigh_orbits(search.control, scratch, symmetry, k, expanded, current[0], self._expanded[k])
+                kernels.count_orbits(search.control, scratch, symmetry, k, stored, current[1], self._found[k])
+                self._weighed[k] = current
             return 0
 
         search.team.run(threads, weigh)
 
     @property
     def is_making_room(self) -> bool:
-        """Whether it has to make room before it can go on."""
         return self.quotient.is_making_room
 
     @property
     def is_out_of_numbers(self) -> bool:
-        """Whether there are more representatives than can be numbered."""
         return self.quotient.is_out_of_numbers
 
     @property
@@ -114,12 +109,10 @@ class QuotientSearch(Search):
 
     @property
     def representatives(self) -> int:
-        """States that have been looked at."""
         return self.quotient.states
 
     @property
     def states(self) -> int:
-        """States that these stand for."""
         return int(self._found.sum())
 
     @property
@@ -128,12 +121,10 @@ class QuotientSearch(Search):
 
     @property
     def transitions(self) -> int:
-        """Steps of all states expanded so far."""
         return int(self.taken.sum())
 
     @property
     def depth(self) -> int:
-        """Steps from the initial states to the level being expanded: names make no difference to that."""
         return self.quotient.depth
 
     @property
@@ -154,22 +145,20 @@ class QuotientSearch(Search):
 
     @property
     def fresh(self) -> NDArray[np.int64]:
-        """For each rule, how many representatives it was the first to lead to."""
         return self.quotient.fresh
 
-    def _total(self, place: int) -> int:
-        return int(self._expanded[:, place].sum())
+    def _total(self, column: int) -> int:
+        return int(self._expanded[:, column].sum())
 
     def _by_rule(self, table: int) -> NDArray[np.int64]:
         totals = self._expanded.sum(axis=0)[3:]
-        found: NDArray[np.int64] = totals[table * self._rules : (table + 1) * self._rules]
-        return found
+        counts: NDArray[np.int64] = totals[table * self._rules : (table + 1) * self._rules]
+        return counts
 
-    # Looking back. States are known by the numbers of their representatives.
+    # Paths. A state is identified by the number of its representative.
 
     @property
     def first_violation(self) -> list[int]:
-        """For each property, and each that there might be: the first state that violates it, or -1."""
         return self.quotient.first_violation
 
     @property
@@ -180,48 +169,48 @@ class QuotientSearch(Search):
         return self.quotient.level(index)
 
     def state(self, index: int) -> NDArray[np.uint64]:
-        """The words of the state that ``path`` leads to."""
+        """Return the concrete state at the end of ``path``."""
         states, _ = self.path(index)
         last: NDArray[np.uint64] = states[-1]
         return last
 
     def path(self, index: int) -> tuple[NDArray[np.uint64], NDArray[np.uint32]]:
-        """A shortest path of the model itself: (length + 1, words) states from an initial one on, (length) labels."""
-        place = self.quotient.numbering().place(index)  # which stays, while numbers may change
-        if place not in self._paths:
+        """Return a shortest path through concrete states."""
+        location = self.quotient.numbering().place(index)  # stable, unlike the number
+        if location not in self._paths:
             representatives, _ = self.quotient.path(index)
-            self._paths[place] = self.runs.through(representatives)
-        return self._paths[place]
+            self._paths[location] = self.runs.through(representatives)
+        return self._paths[location]
 
 
 class ConcreteRuns:
-    """Runs through representatives as runs of the model itself.
+    """Lifts paths of representatives to runs of the model.
 
-    No renaming is kept: whatever names a state has, one of its steps leads to one that the next stands for.
+    No permutations are stored: every state of an orbit has a successor in the next orbit of the path.
     """
 
     def __init__(self, symmetry: NativeSymmetry, quotient: MemorySearch, initial: Words) -> None:
         self._symmetry, self._quotient, self._initial = symmetry, quotient, initial
 
     def through(self, representatives: Words) -> tuple[Words, NDArray[np.uint32]]:
-        """The states, from an initial one on, and the labels of the steps between them."""
+        """Return the states and labels of a concrete run through the orbits of ``representatives``."""
         start = self._place(self._initial, representatives[0])
         states, labels = [self._initial[start]], []
         for representative in representatives[1:]:
             keep_going()
-            successors, their_labels = self.successors(states[-1])
-            place = self._place(successors, representative)
-            states.append(successors[place].copy())
-            labels.append(int(their_labels[place]))
+            successors, edge_labels = self.successors(states[-1])
+            index = self._place(successors, representative)
+            states.append(successors[index].copy())
+            labels.append(int(edge_labels[index]))
         return np.stack(states), np.array(labels, np.uint32)
 
     def successors(self, state: Words) -> tuple[Words, NDArray[np.uint32]]:
-        """Where the steps of a state lead, and their labels."""
+        """Return the concrete successors of a state and their labels."""
         control = self._quotient.control
-        found = successors(self._symmetry.fields.step, state, control.fanout, int(control.kind_of))
-        assert found is not None, "a state that was searched has no step that goes wrong"
-        return found
+        expansion = successors(self._symmetry.fields.step, state, control.fanout, int(control.kind_of))
+        assert expansion is not None, "a state that was searched has no step that goes wrong"
+        return expansion
 
     def _place(self, states: Words, representative: Words) -> int:
-        """The first of some states that a representative stands for."""
+        """Return the index of the first state that is in the orbit of ``representative``."""
         return int(np.flatnonzero((self._symmetry.canonical(states)[0] == representative).all(axis=1))[0])

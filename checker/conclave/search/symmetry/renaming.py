@@ -1,7 +1,7 @@
-"""What becomes of a state when its nodes change their names.
+"""Applies a permutation of the nodes to a state, symbolically or concretely.
 
-Where nodes are is told by the declarations: what is declared over the very same type as the nodes holds nodes. Whether
-that is what the model means, nobody has to know: ``proof`` decides whether a renaming is a symmetry.
+Declarations determine which values are nodes: those declared with the very same domain as the nodes. This is only a
+guess and need not be right, since ``proof.py`` decides whether the result is a symmetry.
 """
 
 from __future__ import annotations
@@ -23,7 +23,7 @@ from conclave.language.types import FifoLeaf, Type
 
 
 class Unknown(Exception):
-    """A declaration of which nobody has said what a renaming does to it."""
+    """The effect of a permutation on this type is not defined."""
 
 
 Cells = dict[int, Expr]
@@ -31,170 +31,199 @@ Cells = dict[int, Expr]
 
 
 class Renaming:
-    """The node at place k of the type ``node`` gets the name of the one at ``to[k]``; all in expressions of ``terms``.
+    """Renames value k of the domain ``node`` to ``permutation[k]``. Methods may raise ``UnsupportedType``.
 
-    shorten: makes an equal expression of one that says what a cell holds afterwards.
+    simplify: returns a cheaper equivalent of the expression for a cell's new value.
     """
 
     def __init__(
-        self, terms: Terms, node: Domain[Any], to: Sequence[int], shorten: Callable[[Expr], Expr] = lambda expr: expr
+        self,
+        terms: Terms,
+        node: Domain[Any],
+        permutation: Sequence[int],
+        simplify: Callable[[Expr], Expr] = lambda expr: expr,
     ) -> None:
-        self.terms, self.node, self.to, self._shorten = terms, node, tuple(to), shorten
+        self.terms, self.node, self.to, self._shorten = terms, node, tuple(permutation), simplify
 
     def state(self, system: TransitionSystem, cells: Mapping[int, Expr], names: Iterable[str]) -> Cells:
-        """The cells of some variables after the renaming, given all cells before it. Raises ``Unknown``."""
-        found: Cells = {}
+        """Return the cells of the variables ``names`` after the renaming, in terms of ``cells``."""
+        renamed: Cells = {}
         for name in names:
-            of, numbers = system.places[name]
+            value_type, numbers = system.places[name]
             leaves = [cells[number] for number in numbers]
             declared = system.model.declared_variables.get(name)
-            if declared is not None:  # otherwise it is a number that a network counts
-                leaves = self.leaves(declared, of, leaves)
-            found.update(zip(numbers, leaves, strict=True))
-        return found
+            if declared is not None:  # otherwise it is a counter of a network
+                leaves = self.leaves(declared, value_type, leaves)
+            renamed.update(zip(numbers, leaves, strict=True))
+        return renamed
 
-    # A declaration and the type that it has come to be are gone through side by side.
+    # The following methods traverse a declaration and its resolved type in parallel.
 
-    def leaves(self, declared: Any, of: Any, leaves: Sequence[Expr]) -> list[Expr]:
-        """What the leaves of a value are after the renaming. Raises ``Unknown``."""
+    def leaves(self, declared: Any, value_type: Any, leaves: Sequence[Expr]) -> list[Expr]:
+        """Rename the leaves of a symbolic value."""
         terms = self.terms
         if not speaks_of(declared, self.node):
             return list(leaves)
         if isinstance(declared, domains.Variable | domains.Uniform):
-            return self.leaves(declared.of, of, leaves)
+            return self.leaves(declared.of, value_type, leaves)
         if isinstance(declared, Network):
-            ends = [self.end(declared, of.domain, k) for k in range(of.domain.size)]
+            ends = [self.end(declared, value_type.domain, k) for k in range(value_type.domain.size)]
             return _moved(
-                ends, leaves, lambda row: _moved(ends, row, lambda link: self._link(declared.carries, of.of.of, link))
+                ends,
+                leaves,
+                lambda row: _moved(ends, row, lambda link: self._link(declared.carries, value_type.of.of, link)),
             )
-        if isinstance(of, types.MapType):
-            goes = [self.place(declared.domain, of.domain, k) for k in range(of.domain.size)]
-            return _moved(goes, leaves, lambda own: self.leaves(declared.of, of.of, own))
-        if isinstance(of, types.FifoType | types.BagType):
-            return self._messages(declared.of, of, leaves)
-        if isinstance(of, types.RecordType):
-            parts = zip(declared.fields.values(), of.types, of.starts, of.starts[1:], strict=False)
-            return [leaf for part, own, a, b in parts for leaf in self.leaves(part, own, leaves[a:b])]
-        if isinstance(of, types.SetType):
-            goes = [self.place(declared.of, of.of, k) for k in range(of.of.size)]
-            if goes == sorted(goes):
+        if isinstance(value_type, types.MapType):
+            images = [self.place(declared.domain, value_type.domain, k) for k in range(value_type.domain.size)]
+            return _moved(images, leaves, lambda entry: self.leaves(declared.of, value_type.of, entry))
+        if isinstance(value_type, types.FifoType | types.BagType):
+            return self._messages(declared.of, value_type, leaves)
+        if isinstance(value_type, types.RecordType):
+            fields = zip(
+                declared.fields.values(), value_type.types, value_type.starts, value_type.starts[1:], strict=False
+            )
+            return [leaf for field, field_type, a, b in fields for leaf in self.leaves(field, field_type, leaves[a:b])]
+        if isinstance(value_type, types.SetType):
+            images = [self.place(declared.of, value_type.of, k) for k in range(value_type.of.size)]
+            if images == sorted(images):
                 return list(leaves)
-            if isinstance(of, WideSetType):
-                return _moved(goes, leaves, list)
-            bits = [(terms.extract(leaves[0], goes.index(k), 1), 1) for k in range(len(goes))]
+            if isinstance(value_type, WideSetType):
+                return _moved(images, leaves, list)
+            bits = [(terms.extract(leaves[0], images.index(k), 1), 1) for k in range(len(images))]
             return [self._shorten(terms.concat(bits))]
-        if of.is_scalar:
-            goes = [self.place(declared, of, k) for k in range(of.size)]
-            if goes == sorted(goes):
+        if value_type.is_scalar:
+            images = [self.place(declared, value_type, k) for k in range(value_type.size)]
+            if images == sorted(images):
                 return list(leaves)
-            low = of.leaves[0].low
-            return [terms.pick(terms.sub(leaves[0], terms.int(low)), [terms.int(low + place) for place in goes])]
-        if isinstance(of, types.OptionalType):  # without a value, the leaves are those of the first one
-            inner = self.leaves(declared.of, of.of, leaves[1:])
+            low = value_type.leaves[0].low
+            return [terms.pick(terms.sub(leaves[0], terms.int(low)), [terms.int(low + image) for image in images])]
+        if isinstance(value_type, types.OptionalType):  # None has the leaves of the first value
+            inner = self.leaves(declared.of, value_type.of, leaves[1:])
             return [leaves[0], *(terms.ite(leaves[0], a, b) for a, b in zip(inner, leaves[1:], strict=True))]
-        raise Unknown(str(of))
+        raise Unknown(str(value_type))
 
-    def value(self, declared: Any, of: Any, value: Any) -> Any:
-        """What one plain value is after the renaming, as ``leaves`` has it for all. Raises ``Unknown``."""
+    def value(self, declared: Any, value_type: Any, value: Any) -> Any:
+        """Rename a concrete value, in agreement with ``leaves``."""
         if not speaks_of(declared, self.node):
             return value
         if isinstance(declared, domains.Variable | domains.Uniform):
-            return self.value(declared.of, of, value)
+            return self.value(declared.of, value_type, value)
         if isinstance(declared, Network):
-            ends = [self.end(declared, of.domain, k) for k in range(of.domain.size)]
+            ends = [self.end(declared, value_type.domain, k) for k in range(value_type.domain.size)]
             return _put(
-                ends, [_put(ends, [self._sent(declared.carries, of.of.of, one) for one in row]) for row in value]
+                ends,
+                [_put(ends, [self._sent(declared.carries, value_type.of.of, link) for link in row]) for row in value],
             )
-        if isinstance(of, types.MapType):
-            goes = [self.place(declared.domain, of.domain, k) for k in range(of.domain.size)]
-            return _put(goes, [self.value(declared.of, of.of, one) for one in value])
-        if isinstance(of, types.FifoType | types.BagType):
-            return self._sent(declared.of, of, value)
-        if isinstance(of, types.RecordType):
-            parts = zip(declared.fields.values(), of.types, value, strict=True)
-            return tuple(self.value(part, own, one) for part, own, one in parts)
-        if isinstance(of, types.SetType):
-            return frozenset(of.of.at(self.place(declared.of, of.of, of.of.index(one))) for one in value)
-        if of.is_scalar:
-            return of.at(self.place(declared, of, of.index(value)))
-        if isinstance(of, types.OptionalType):
-            return None if value is None else self.value(declared.of, of.of, value)
-        raise Unknown(str(of))
+        if isinstance(value_type, types.MapType):
+            images = [self.place(declared.domain, value_type.domain, k) for k in range(value_type.domain.size)]
+            return _put(images, [self.value(declared.of, value_type.of, entry) for entry in value])
+        if isinstance(value_type, types.FifoType | types.BagType):
+            return self._sent(declared.of, value_type, value)
+        if isinstance(value_type, types.RecordType):
+            fields = zip(declared.fields.values(), value_type.types, value, strict=True)
+            return tuple(self.value(field, field_type, item) for field, field_type, item in fields)
+        if isinstance(value_type, types.SetType):
+            return frozenset(
+                value_type.of.at(self.place(declared.of, value_type.of, value_type.of.index(element)))
+                for element in value
+            )
+        if value_type.is_scalar:
+            return value_type.at(self.place(declared, value_type, value_type.index(value)))
+        if isinstance(value_type, types.OptionalType):
+            return None if value is None else self.value(declared.of, value_type.of, value)
+        raise Unknown(str(value_type))
 
-    def _sent(self, declared: Any, of: Any, value: Any) -> Any:
-        """What is on its way over a link, or in a queue or a bag."""
-        if isinstance(of, SaidType):
-            found = {of.domain.at(self.place(declared, of.domain, of.domain.index(message))) for message in value}
-            return tuple(message for message in of.keys if message in found)
-        elements = tuple(self.value(declared, of.of, one) for one in value)
-        return of.canonical(elements) if isinstance(of, types.BagType) else elements
+    def _sent(self, declared: Any, value_type: Any, value: Any) -> Any:
+        """Rename the concrete contents of a link, queue or bag."""
+        if isinstance(value_type, SaidType):
+            renamed = {
+                value_type.domain.at(self.place(declared, value_type.domain, value_type.domain.index(message)))
+                for message in value
+            }
+            return tuple(message for message in value_type.keys if message in renamed)
+        elements = tuple(self.value(declared, value_type.of, element) for element in value)
+        return value_type.canonical(elements) if isinstance(value_type, types.BagType) else elements
 
-    def place(self, declared: Any, of: Any, place: int) -> int:
-        """Where the value at a place in the order of a numbered type goes. Raises ``Unknown``."""
+    def place(self, declared: Any, value_type: Any, index: int) -> int:
+        """Return the index of the image of the value at ``index`` of an enumerable type."""
         if is_same(declared, self.node):
-            return self.to[place]
-        if isinstance(of, types.OptionalType):
-            return 0 if place == 0 else 1 + self.place(declared.of, of.of, place - 1)
-        if isinstance(of, types.RecordType):
-            parts = zip(declared.fields.values(), of.types, of.at(place), strict=True)
-            return int(of.index(tuple(own.at(self.place(part, own, own.index(value))) for part, own, value in parts)))
-        if isinstance(of, types.IntType | types.BoolType | types.EnumType | types.CounterType | LiteralType):
-            return place
-        raise Unknown(str(of))
+            return self.to[index]
+        if isinstance(value_type, types.OptionalType):
+            return 0 if index == 0 else 1 + self.place(declared.of, value_type.of, index - 1)
+        if isinstance(value_type, types.RecordType):
+            fields = zip(declared.fields.values(), value_type.types, value_type.at(index), strict=True)
+            return int(
+                value_type.index(
+                    tuple(
+                        field_type.at(self.place(field, field_type, field_type.index(value)))
+                        for field, field_type, value in fields
+                    )
+                )
+            )
+        if isinstance(value_type, types.IntType | types.BoolType | types.EnumType | types.CounterType | LiteralType):
+            return index
+        raise Unknown(str(value_type))
 
-    def end(self, network: Network[Any, Any], of: Any, place: int) -> int:
-        """Where an end of links goes; nodes may be some of several parties, which are numbered after them."""
+    def end(self, network: Network[Any, Any], value_type: Any, index: int) -> int:
+        """Return the image of a link endpoint. Other parties are numbered after the nodes and stay fixed."""
         if len(network.ends) == 1:
-            return self.place(network.ends[0], of, place)
-        if of.least != 0:
-            raise Unknown(str(of))
+            return self.place(network.ends[0], value_type, index)
+        if value_type.least != 0:
+            raise Unknown(str(value_type))
         return (
-            self.to[place] if place < len(self.to) and any(is_same(one, self.node) for one in network.ends) else place
+            self.to[index] if index < len(self.to) and any(is_same(end, self.node) for end in network.ends) else index
         )
 
-    def _link(self, declared: Any, of: Any, leaves: Sequence[Expr]) -> list[Expr]:
-        """What is on its way over a link."""
-        if not isinstance(of, SaidType):
-            return self._messages(declared, of, leaves)
-        if not of.domain.is_numbered:
-            raise Unknown(str(of))
-        goes = [of.domain.at(self.place(declared, of.domain, of.domain.index(message))) for message in of.keys]
-        return _moved([of.keys.index(message) for message in goes], leaves, list)
+    def _link(self, declared: Any, value_type: Any, leaves: Sequence[Expr]) -> list[Expr]:
+        """Rename the symbolic contents of a link."""
+        if not isinstance(value_type, SaidType):
+            return self._messages(declared, value_type, leaves)
+        if not value_type.domain.is_numbered:
+            raise Unknown(str(value_type))
+        images = [
+            value_type.domain.at(self.place(declared, value_type.domain, value_type.domain.index(message)))
+            for message in value_type.keys
+        ]
+        return _moved([value_type.keys.index(message) for message in images], leaves, list)
 
-    def _messages(self, declared: Any, of: Any, leaves: Sequence[Expr]) -> list[Expr]:
-        """A queue, or the slots of a bag, with every element renamed."""
+    def _messages(self, declared: Any, value_type: Any, leaves: Sequence[Expr]) -> list[Expr]:
+        """Rename every element of a symbolic queue or bag."""
         terms = self.terms
-        if isinstance(of, types.BagType):
-            inside = [self._packed(declared, of.of, slot_content(terms, slot)) for slot in leaves]
-            if all(new is old for new, old in inside):
+        if isinstance(value_type, types.BagType):
+            contents = [self._packed(declared, value_type.of, slot_content(terms, slot)) for slot in leaves]
+            if all(new is old for new, old in contents):
                 return list(leaves)
             none, one = terms.int(0), terms.int(1)
-            filled = [terms.add(new, one) for new, _ in inside]
+            filled = [terms.add(new, one) for new, _ in contents]
             slots = [terms.ite(terms.eq(old, none), none, new) for old, new in zip(leaves, filled, strict=True)]
             return _descending(terms, [self._shorten(slot) for slot in slots])
         queue = leaves[0]
-        items = [self._packed(declared, of.of, terms.item(queue, terms.int(k))) for k in range(of.capacity)]
+        items = [
+            self._packed(declared, value_type.of, terms.item(queue, terms.int(k))) for k in range(value_type.capacity)
+        ]
         if all(new is old for new, old in items):
             return list(leaves)
-        found = terms.fifo_empty(of.of.bits, of.capacity)
+        renamed = terms.fifo_empty(value_type.of.bits, value_type.capacity)
         for k, (new, _) in enumerate(items):
-            found = terms.ite(terms.lt(terms.int(k), terms.length(queue)), terms.push(found, new), found)
-        return [found]
+            renamed = terms.ite(terms.lt(terms.int(k), terms.length(queue)), terms.push(renamed, new), renamed)
+        return [renamed]
 
-    def message(self, network: Any, of: Type, packed: Expr) -> Expr:
-        """A message in its packed form after the renaming."""
-        new, old = self._packed(network.carries, of, packed)
+    def message(self, network: Any, value_type: Type, packed: Expr) -> Expr:
+        """Rename a packed message."""
+        new, old = self._packed(network.carries, value_type, packed)
         return packed if new is old else new
 
-    def _packed(self, declared: Any, of: Type, packed: Expr) -> tuple[Expr, Expr]:
-        """An element in its packed form, renamed; and what that would be if it named no node."""
-        terms, value = self.terms, unpack(self.terms, of, packed)
-        return pack(terms, Value(of, tuple(self.leaves(declared, of, value.leaves)))), pack(terms, value)
+    def _packed(self, declared: Any, value_type: Type, packed: Expr) -> tuple[Expr, Expr]:
+        """Return a packed element renamed, and repacked without renaming. They are identical if it holds no node."""
+        terms, value = self.terms, unpack(self.terms, value_type, packed)
+        return pack(terms, Value(value_type, tuple(self.leaves(declared, value_type, value.leaves)))), pack(
+            terms, value
+        )
 
 
 @lru_cache(maxsize=4096)
 def speaks_of(declared: Any, node: Domain[Any]) -> bool:
-    """Whether a value of a declared type may hold nodes, or something for each of them."""
+    """Return whether a declared type may contain nodes or be indexed by them."""
     if is_same(declared, node) or isinstance(declared, Network):
         return True
     parts: list[Any] = list(declared.fields.values()) if isinstance(declared, domains.Record) else []
@@ -202,48 +231,49 @@ def speaks_of(declared: Any, node: Domain[Any]) -> bool:
     return any(speaks_of(part, node) for part in parts if isinstance(part, Domain))
 
 
-def _put(goes: Sequence[int], values: Sequence[Any]) -> tuple[Any, ...]:
-    """Values in other places."""
-    found = list(values)
-    for to, value in zip(goes, values, strict=True):
-        found[to] = value
-    return tuple(found)
+def _put(images: Sequence[int], values: Sequence[Any]) -> tuple[Any, ...]:
+    permuted = list(values)
+    for image, value in zip(images, values, strict=True):
+        permuted[image] = value
+    return tuple(permuted)
 
 
-def _moved(goes: Sequence[int], leaves: Sequence[Expr], inner: Callable[[Sequence[Expr]], list[Expr]]) -> list[Expr]:
-    """The leaves of a map with other keys, and what it holds renamed by ``inner``."""
-    width = len(leaves) // len(goes)
-    found = list(leaves)
-    for k, to in enumerate(goes):
-        found[to * width : (to + 1) * width] = inner(leaves[k * width : (k + 1) * width])
-    return found
+def _moved(
+    images: Sequence[int], leaves: Sequence[Expr], rename_entry: Callable[[Sequence[Expr]], list[Expr]]
+) -> list[Expr]:
+    """Move entry k of a map to ``images[k]``, and rename its leaves."""
+    width = len(leaves) // len(images)
+    permuted = list(leaves)
+    for k, image in enumerate(images):
+        permuted[image * width : (image + 1) * width] = rename_entry(leaves[k * width : (k + 1) * width])
+    return permuted
 
 
 def cells_of(terms: Terms, system: TransitionSystem) -> Cells:
-    """What reads each cell, or its value if it is constant."""
-    found: Cells = {}
+    """Return an expression for each cell: its value if it is constant, otherwise a variable."""
+    cells: Cells = {}
     for cell in system.cells:
-        known = system.constants.get(cell.number)
+        constant = system.constants.get(cell.number)
         if isinstance(cell.leaf, FifoLeaf):
             queue = terms.fifo_cell(cell.number, cell.leaf.bits, cell.leaf.capacity)
-            if known is not None:
+            if constant is not None:
                 queue = terms.fifo_empty(cell.leaf.bits, cell.leaf.capacity)
-                for element in known:
+                for element in constant:
                     queue = terms.push(queue, terms.int(element))
-            found[cell.number] = queue
-        elif known is None:
-            found[cell.number] = leaf_expr(terms, cell.leaf, cell.is_bool, cell.number)
+            cells[cell.number] = queue
+        elif constant is None:
+            cells[cell.number] = leaf_expr(terms, cell.leaf, cell.is_bool, cell.number)
         else:
-            found[cell.number] = terms.bool(bool(known)) if cell.is_bool else terms.int(int(known))
-    return found
+            cells[cell.number] = terms.bool(bool(constant)) if cell.is_bool else terms.int(int(constant))
+    return cells
 
 
 def _descending(terms: Terms, slots: Sequence[Expr]) -> list[Expr]:
-    """Numbers in descending order, as the slots of a bag have to be."""
-    found: list[Expr] = []
-    for rest in slots:
-        for k, slot in enumerate(found):
-            is_smaller = terms.lt(slot, rest)
-            found[k], rest = terms.ite(is_smaller, rest, slot), terms.ite(is_smaller, slot, rest)
-        found.append(rest)
-    return found
+    """Sort symbolic numbers with an insertion network, since the slots of a bag must descend."""
+    result: list[Expr] = []
+    for carry in slots:
+        for k, slot in enumerate(result):
+            is_smaller = terms.lt(slot, carry)
+            result[k], carry = terms.ite(is_smaller, carry, slot), terms.ite(is_smaller, slot, carry)
+        result.append(carry)
+    return result

@@ -1,4 +1,4 @@
-"""Whether steps of a state, renamed afterwards, are the steps of the renamed state."""
+"""Checks that a permutation commutes with the steps, by matching step-then-permute with permute-then-step."""
 
 from __future__ import annotations
 
@@ -23,16 +23,17 @@ from conclave.smt.translate import Translator
 from conclave.smt.variables import state_vector
 
 MOST_WORK = 10_000_000
-"""What Z3 may spend on a question, by its own count (about two seconds); beyond it, expressions are taken to differ."""
+"""Z3's ``rlimit`` per query, about two seconds. Beyond it, the expressions are assumed to differ."""
 
 
 @dataclass(frozen=True)
 class SeenStep:
-    """What an instance does, over the state in which the nodes have their old names.
+    """The effect of an instance, as expressions over the unpermuted state.
 
-    said: when it is possible, when at fault, how much it sends, perhaps whether the lowest of endless numbers grows.
-    message: what it takes off an unordered link, under its new name. after: of the renamed state afterwards, the cells
-    that the step has changed. link: the same for all that take a message off one link.
+    observables: the guard, the error condition, the message count and possibly whether the least counter grows.
+    message: the renamed message that it receives from an unordered link.
+    after: the changed cells of the permuted successor.
+    link: equal for all instances that receive from the same link.
     """
 
     rule: int
@@ -43,72 +44,81 @@ class SeenStep:
 
 
 class SameSteps:
-    """Compares steps of one system; ``asked`` by Z3 only if they are not the same objects."""
+    """Matches the steps of one system. Z3 is consulted only for expressions that are not identical."""
 
     def __init__(self, system: TransitionSystem, terms: NormalTerms) -> None:
         self._system, self._terms = system, terms
         self._equality: Equality | None = None
 
-    def images(self, some: Sequence[SeenStep], others: Sequence[SeenStep], renamed: Cells) -> list[int] | None:
-        """For each step which of the others is the same, each of them only once; None where one has no partner.
+    def images(self, lhs: Sequence[SeenStep], rhs: Sequence[SeenStep], renamed: Cells) -> list[int] | None:
+        """Return a bijection that maps each step in ``lhs`` to an equivalent one in ``rhs``, or None.
 
-        renamed: the cells after the renaming, where no step changes them.
+        renamed: the permuted cells, for those that a step leaves unchanged.
         """
-        waiting: defaultdict[SeenStep, list[int]] = defaultdict(list)
-        for k in reversed(range(len(others))):
-            waiting[others[k]].append(k)
-        found = {k: waiting[step].pop() for k, step in enumerate(some) if waiting[step]}
-        left = _by_link(others, [k for places in waiting.values() for k in places])
-        for own in _by_link(some, [k for k in range(len(some)) if k not in found]):
-            mine = [some[k] for k in own]
-            partner = next((its for its in left if self._do_the_same(mine, [others[k] for k in its], renamed)), None)
+        candidates: defaultdict[SeenStep, list[int]] = defaultdict(list)
+        for k in reversed(range(len(rhs))):
+            candidates[rhs[k]].append(k)
+        matching = {k: candidates[step].pop() for k, step in enumerate(lhs) if candidates[step]}
+        unmatched = _by_link(rhs, [k for indices in candidates.values() for k in indices])
+        for group in _by_link(lhs, [k for k in range(len(lhs)) if k not in matching]):
+            steps = [lhs[k] for k in group]
+            partner = next(
+                (
+                    candidate
+                    for candidate in unmatched
+                    if self._do_the_same(steps, [rhs[k] for k in candidate], renamed)
+                ),
+                None,
+            )
             if partner is None:
                 return None
-            left.remove(partner)
-            found.update(zip(own, partner, strict=True))
-        return [found[k] for k in range(len(some))]
+            unmatched.remove(partner)
+            matching.update(zip(group, partner, strict=True))
+        return [matching[k] for k in range(len(lhs))]
 
-    def _do_the_same(self, some: Sequence[SeenStep], others: Sequence[SeenStep], renamed: Cells) -> bool:
-        """Whether steps do the same: a single one, or all that take a message off one link.
+    def _do_the_same(self, lhs: Sequence[SeenStep], rhs: Sequence[SeenStep], renamed: Cells) -> bool:
+        """Return whether two single steps, or two groups that each receive from one link, are equivalent.
 
-        These do so in the order of the packed messages, which a renaming changes: those with the same message do the
-        same, and for each there is one.
+        A group is ordered by packed message, and renaming changes that order. So each enabled step needs a partner with
+        the same message, and all such pairs must agree.
         """
         terms = self._terms
-        if len(some) != len(others) or some[0].rule != others[0].rule:
+        if len(lhs) != len(rhs) or lhs[0].rule != rhs[0].rule:
             return False
-        if some[0].message is None:
-            return self._agree(some[0], others[0], terms.true, renamed)
-        same = [[terms.eq(one.message, other.message) for other in others] for one in some]  # type: ignore[arg-type]
-        mine, its = ([terms.or_(*step.said[:2]) for step in steps] for steps in (some, others))
-        for k, possible in enumerate(mine):
-            partners = terms.or_(*(terms.and_(its[j], same[k][j]) for j in range(len(its))))
-            if not self.are_equal([(partners, terms.true)], possible):
+        if lhs[0].message is None:
+            return self._agree(lhs[0], rhs[0], terms.true, renamed)
+        same_message = [[terms.eq(a.message, b.message) for b in rhs] for a in lhs]  # type: ignore[arg-type]
+        lhs_enabled, rhs_enabled = ([terms.or_(*step.said[:2]) for step in steps] for steps in (lhs, rhs))
+        for k, enabled in enumerate(lhs_enabled):
+            partners = terms.or_(*(terms.and_(rhs_enabled[j], same_message[k][j]) for j in range(len(rhs_enabled))))
+            if not self.are_equal([(partners, terms.true)], enabled):
                 return False
-        for j, possible in enumerate(its):
-            partners = terms.or_(*(terms.and_(mine[k], same[k][j]) for k in range(len(mine))))
-            if not self.are_equal([(partners, terms.true)], possible):
+        for j, enabled in enumerate(rhs_enabled):
+            partners = terms.or_(*(terms.and_(lhs_enabled[k], same_message[k][j]) for k in range(len(lhs_enabled))))
+            if not self.are_equal([(partners, terms.true)], enabled):
                 return False
         return all(
-            self._agree(one, other, terms.and_(mine[k], its[j], same[k][j]), renamed)
-            for k, one in enumerate(some)
-            for j, other in enumerate(others)
+            self._agree(a, b, terms.and_(lhs_enabled[k], rhs_enabled[j], same_message[k][j]), renamed)
+            for k, a in enumerate(lhs)
+            for j, b in enumerate(rhs)
         )
 
-    def _agree(self, one: SeenStep, other: SeenStep, condition: Expr, renamed: Cells) -> bool:
-        """Whether two steps do the same wherever a condition holds."""
-        (guard, fault, *more), (its_guard, its_fault, *its_more) = one.said, other.said
-        nowhere = self._terms.not_(fault)
-        mine, its = dict(one.after), dict(other.after)
-        after = [(mine.get(cell, renamed[cell]), its.get(cell, renamed[cell])) for cell in {**mine, **its}]
+    def _agree(self, a: SeenStep, b: SeenStep, condition: Expr, renamed: Cells) -> bool:
+        """Return whether two steps are equivalent whenever ``condition`` holds."""
+        (guard, error, *rest), (b_guard, b_error, *b_rest) = a.said, b.said
+        no_error = self._terms.not_(error)
+        a_cells, b_cells = dict(a.after), dict(b.after)
+        after = [
+            (a_cells.get(cell, renamed[cell]), b_cells.get(cell, renamed[cell])) for cell in {**a_cells, **b_cells}
+        ]
         return (
-            self.are_equal([(fault, its_fault)], condition)
-            and self.are_equal([(guard, its_guard)], condition, nowhere)
-            and self.are_equal([*zip(more, its_more, strict=True), *after], condition, nowhere, guard)
+            self.are_equal([(error, b_error)], condition)
+            and self.are_equal([(guard, b_guard)], condition, no_error)
+            and self.are_equal([*zip(rest, b_rest, strict=True), *after], condition, no_error, guard)
         )
 
     def are_equal(self, pairs: Sequence[tuple[Expr, Expr]], *conditions: Expr) -> bool:
-        """Whether the two of each pair are equal wherever the conditions hold."""
+        """Return whether the expressions of each pair are equal whenever all ``conditions`` hold."""
         pairs = [(a, b) for a, b in pairs if a is not b]
         if not pairs or self._terms.false in conditions:
             return True
@@ -118,16 +128,16 @@ class SameSteps:
             return self._equality.holds(pairs, conditions)
 
 
-def _by_link(steps: Sequence[SeenStep], places: Sequence[int]) -> list[list[int]]:
-    """Places of steps, those together that take a message off the same link."""
-    found: defaultdict[Any, list[int]] = defaultdict(list)
-    for k in places:
-        found[k if steps[k].message is None else steps[k].link].append(k)
-    return list(found.values())
+def _by_link(steps: Sequence[SeenStep], indices: Sequence[int]) -> list[list[int]]:
+    """Group the indices of steps that receive from the same link. Every other step forms its own group."""
+    groups: defaultdict[Any, list[int]] = defaultdict(list)
+    for k in indices:
+        groups[k if steps[k].message is None else steps[k].link].append(k)
+    return list(groups.values())
 
 
 class Equality:
-    """Whether expressions are equal in every state of the right types: what normal forms leave open, Z3 is asked."""
+    """Decides with Z3 whether expressions are equal in all well-typed states."""
 
     def __init__(self, system: TransitionSystem) -> None:
         state = state_vector(system)
@@ -137,7 +147,7 @@ class Equality:
         self._solver.set("rlimit", MOST_WORK)
 
     def holds(self, pairs: Sequence[tuple[Expr, Expr]], conditions: Sequence[Expr]) -> bool:
-        """Whether the two of each pair are equal wherever the conditions hold; false if nobody knows."""
+        """Return whether each pair is provably equal under ``conditions``."""
         keep_going()
         same = z3.And([self._same(a, b) for a, b in pairs])
         self._solver.push()
@@ -148,10 +158,10 @@ class Equality:
             self._solver.pop()
 
     def _same(self, a: Expr, b: Expr) -> Term:
-        one, other = self._translator.value(a), self._translator.value(b)
+        lhs, rhs = self._translator.value(a), self._translator.value(b)
         if a.kind is Kind.INT:
-            return numbers.equal(one, other)
+            return numbers.equal(lhs, rhs)
         if a.kind is Kind.FIFO:
-            pairs = zip((*one.used, *one.items), (*other.used, *other.items), strict=True)
+            pairs = zip((*lhs.used, *lhs.items), (*rhs.used, *rhs.items), strict=True)
             return z3.And([x == y for x, y in pairs])
-        return one == other
+        return lhs == rhs

@@ -1,4 +1,4 @@
-"""A few states of a search, in which most renamings that are no symmetry show that at once: no proof is begun then."""
+"""Refutes most non-symmetries on a few reachable states, which is much cheaper than a failed proof."""
 
 from __future__ import annotations
 
@@ -20,41 +20,48 @@ from conclave.search.symmetry.group import Order
 from conclave.search.symmetry.renaming import Renaming
 
 COUNT = 30
-"""States that are looked at."""
 
 
 class SampledStates:
-    """Compares the steps of a renamed state with the steps of the state, renamed."""
+    """Tests on sampled states whether a permutation commutes with the steps and preserves the predicates."""
 
     def __init__(self, native: Native, node: Domain[Any], search: MemorySearch) -> None:
         self._native, self._node, self._search = native, node, search
         self._rule_start = np.array(native.system.rule_start)
-        self._predicates = [part for one in native.system.predicates for part in (one.value, one.fault)]
+        self._predicates = [
+            expr for predicate in native.system.predicates for expr in (predicate.value, predicate.fault)
+        ]
         self._numbers = Random(0).sample(range(search.states), min(COUNT, search.states))
 
     @cached_property
     def _states(self) -> list[Words]:
         return [self._search.state(number) for number in self._numbers]
 
-    def show_a_difference(self, to: Order) -> bool:
-        """Whether it does make a difference that each node k gets the name ``to[k]``. Raises as ``Renaming.value``."""
-        renaming = Renaming(Terms(), self._node, to)
+    def show_a_difference(self, permutation: Order) -> bool:
+        """Return whether some state shows that ``permutation`` is no symmetry. May raise ``UnsupportedType``."""
+        renaming = Renaming(Terms(), self._node, permutation)
         return any(self._differs(renaming, state) for state in self._states)
 
     def _differs(self, renaming: Renaming, state: Words) -> bool:
-        other = self._renamed(renaming, state)
-        before, after = self._steps(state), self._steps(other)
+        permuted = self._renamed(renaming, state)
+        before, after = self._steps(state), self._steps(permuted)
         if before is None or after is None:
             return before is not after
-        (states, rules), (others, their_rules) = before, after
-        if not np.array_equal(np.sort(rules), np.sort(their_rules)):
+        (states, rules), (permuted_states, permuted_rules) = before, after
+        if not np.array_equal(np.sort(rules), np.sort(permuted_rules)):
             return True
         if self._predicates:
-            one, another = (evaluate(self._predicates, self._native.layout.unpack(words)) for words in (state, other))
-            if one != another:
+            values, permuted_values = (
+                evaluate(self._predicates, self._native.layout.unpack(words)) for words in (state, permuted)
+            )
+            if values != permuted_values:
                 return True
-        mine = Counter((rule, self._renamed(renaming, one).tobytes()) for one, rule in zip(states, rules, strict=True))
-        return mine != Counter((rule, one.tobytes()) for one, rule in zip(others, their_rules, strict=True))
+        expected = Counter(
+            (rule, self._renamed(renaming, target).tobytes()) for target, rule in zip(states, rules, strict=True)
+        )
+        return expected != Counter(
+            (rule, target.tobytes()) for target, rule in zip(permuted_states, permuted_rules, strict=True)
+        )
 
     def _renamed(self, renaming: Renaming, state: Words) -> Words:
         system, layout = self._native.system, self._native.layout
@@ -63,15 +70,15 @@ class SampledStates:
         return layout.pack(
             system.encode(
                 tuple(
-                    renaming.value(declared[name], of, value) if name in declared else value
-                    for (name, (of, _)), value in zip(system.places.items(), values, strict=True)
+                    renaming.value(declared[name], value_type, value) if name in declared else value
+                    for (name, (value_type, _)), value in zip(system.places.items(), values, strict=True)
                 )
             )
         )
 
     def _steps(self, state: Words) -> tuple[Words, NDArray[np.int64]] | None:
-        """Where the steps of a state lead, and their rules; None if one of them goes wrong."""
+        """Return the successors of a state and their rules, or None on a model error."""
         control = self._search.control
         with self._native.unobserved():  # a renamed state need not be reachable
-            made = successors(self._native.step, state, control.fanout, int(control.kind_of))
-        return None if made is None else (made[0], np.searchsorted(self._rule_start, made[1], side="right"))
+            edges = successors(self._native.step, state, control.fanout, int(control.kind_of))
+        return None if edges is None else (edges[0], np.searchsorted(self._rule_start, edges[1], side="right"))
