@@ -24,12 +24,10 @@ class AlikeClaims:
     def know(self, formula: Formula) -> None:
         """Compute the image of each atom of ``formula`` under each symmetry."""
         atoms = dict.fromkeys(part for part in formula.walk() if isinstance(part, Atom | StepAtom))
-        for permutation, images in zip(self._prover.proved, self._images, strict=True):
+        for perm, images in zip(self._prover.proved, self._images, strict=True):
             for atom in atoms:
                 if atom not in images:
-                    image = next(
-                        (candidate for candidate in [atom, *atoms] if self._becomes(atom, candidate, permutation)), None
-                    )
+                    image = next((option for option in [atom, *atoms] if self._becomes(atom, option, perm)), None)
                     if image is not None:
                         images[atom] = image
 
@@ -53,9 +51,7 @@ class AlikeClaims:
 
         Every operand of a temporal operator must be invariant as well, since it is evaluated in further states.
         """
-        operands = (
-            part for subformula in formula.walk() if isinstance(subformula, Branching) for part in subformula.parts
-        )
+        operands = (part for outer in formula.walk() if isinstance(outer, Branching) for part in outer.parts)
         return self.is_kept(formula) and all(map(self.is_kept, operands))
 
     def _becomes(self, atom: Leaf, image: Leaf, permutation: Sequence[int]) -> bool:
@@ -74,9 +70,7 @@ class AlikeClaims:
         return self._predicates[atom]
 
     def _instances(self, atom: StepAtom) -> set[int] | None:
-        """Return the rule instances that a step atom matches, or None if the labels or the atom distinguish
-        messages.
-        """
+        """Return the instances that a step atom matches, or None if the labels or the atom distinguish messages."""
         if self._runs.labels.dense:
             return None
         system, is_named = self._runs.exploration.system, self._runs.named(atom.name)
@@ -86,20 +80,14 @@ class AlikeClaims:
         return {k for k, instance in enumerate(system.instances) if matches[instance.label] == {True}}
 
 
-def _shape(formula: Formula, images: Mapping[Leaf, Leaf] | None) -> Any:
+def _shape(expr: Formula, images: Mapping[Leaf, Leaf] | None) -> Any:
     """Return a key that ignores operand order, with atoms mapped by ``images``. An unmapped atom equals nothing."""
-    if isinstance(formula, Atom | StepAtom):
-        return formula if images is None else images.get(formula, object())
-    if isinstance(formula, And | Or):
-        return type(formula), frozenset(_shape(part, images) for part in _flat(formula, type(formula)))
-    operator = (
-        (formula.path, formula.operator)
-        if isinstance(formula, Branching)
-        else str(formula)
-        if not formula.parts
-        else None
-    )
-    return type(formula), operator, tuple(_shape(part, images) for part in formula.parts)
+    if isinstance(expr, Atom | StepAtom):
+        return expr if images is None else images.get(expr, object())
+    if isinstance(expr, And | Or):
+        return type(expr), frozenset(_shape(part, images) for part in _flat(expr, type(expr)))
+    head = (expr.path, expr.operator) if isinstance(expr, Branching) else str(expr) if not expr.parts else None
+    return type(expr), head, tuple(_shape(part, images) for part in expr.parts)
 
 
 def _flat(formula: Formula, operator: type[Formula]) -> Iterator[Formula]:

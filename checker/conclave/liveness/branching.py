@@ -80,13 +80,11 @@ class Satisfaction:
             return goal
         if through is None:
             through = np.ones(self.graph.states, np.bool_)
-        satisfying = goal.copy()
+        marked = goal.copy()
         for _ in range(PASSES):
-            if not call(
-                spread_backward, self.graph.offsets, self.graph.targets, self.graph.states, through, satisfying
-            ):
-                return satisfying
-        return backward(*self.graph.transposed, through, satisfying)
+            if not call(spread_backward, self.graph.offsets, self.graph.targets, self.graph.states, through, marked):
+                return marked
+        return backward(*self.graph.transposed, through, marked)
 
     def some_for_ever(self, inside: BoolArray) -> BoolArray:
         """Return the states that satisfy ``EG inside``."""

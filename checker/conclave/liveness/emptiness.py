@@ -81,10 +81,7 @@ class Arena:
 
 @dataclass(frozen=True)
 class FairComponents:
-    """A list of fair SCCs, of which number c is ``vertices[bounds[c]:bounds[c + 1]]``.
-
-    tree: the shortest paths from the roots, if the search computed them.
-    """
+    """Fair SCCs: number c is ``vertices[bounds[c]:bounds[c + 1]]``. ``tree`` has the paths to them, if computed."""
 
     nodes: Int32Array
     bounds: Int64Array

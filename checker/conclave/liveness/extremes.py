@@ -54,10 +54,7 @@ def way_out(
     value: int,
     to_goal: bool,
 ) -> tuple[int, int]:
-    """Return a state of an SCC and an edge out of the SCC by which a run can cost exactly ``value``.
-
-    The edge is -1 if the run ends in that state, which is then terminal.
-    """
+    """Return a state of an SCC, and an edge out (-1 if the run ends there), for a run that costs ``value``."""
     edge = np.empty(1, np.int64)
     graph = (offsets, targets, weights, weights.size > 0)
     state = call(leave_component, *graph, goal, component, members, members.size, best, value, to_goal, edge)
@@ -88,10 +85,7 @@ def cheapest(
     unit: int = 1,
     step: int = 0,
 ) -> tuple[Int64Array, Int64Array, int, int]:
-    """Return each state's distance and parent edge, and the nearest goal and terminal state (or -1).
-
-    An edge costs ``unit * weight + step``.
-    """
+    """Return distances, parent edges, and the nearest goal and terminal. An edge costs ``unit * weight + step``."""
     distance, parent_edge = np.full((2, goal.size), -1, np.int64)
     settled = np.zeros(goal.size, np.bool_)
     queue = np.empty((2, initial.size + targets.size), np.int64)

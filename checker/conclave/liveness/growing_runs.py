@@ -28,27 +28,21 @@ def check_growing(runs: RunGraph, resting: Resting, formula: Formula, valuation:
     """
     graph, labels = resting.graph, resting.label + 1
     offsets = (runs.graph if runs.way_out is None else runs.way_out.graph).offsets
-    for fairness, raising in runs.growing():
+    for fair, raising in runs.growing():
         growth, growth_of_label = np.zeros(graph.transitions, np.uint32), np.arange(labels << len(raising)) // labels
         steps = {name: np.tile(values, 1 << len(raising)) for name, values in valuation.steps.items()}
-        weakened = runs.read(formula)
+        goal = runs.read(formula)
         for k, grows in enumerate(raising):
             growth |= np.insert(runs.of_transitions(grows), offsets[resting.idle + 1], False).astype(
                 np.uint32
             ) << np.uint32(k)
             step = StepAtom(f"lowest number {k} grows")
             steps[step.name] = growth_of_label >> k & 1 == 1
-            weakened |= Eventually(Always(~step))
-        relabeled = Graph(graph.offsets, graph.targets, graph.labels + np.uint32(labels) * growth, graph.initial)
-        groups = np.tile(np.append(fairness.group_of_label, np.int32(-1)), 1 << len(raising))
+            goal |= Eventually(Always(~step))
+        split = Graph(graph.offsets, graph.targets, graph.labels + np.uint32(labels) * growth, graph.initial)
+        groups = np.tile(np.append(fair.group_of_label, np.int32(-1)), 1 << len(raising))
         result = check(
-            relabeled,
-            weakened,
-            valuation.atoms,
-            steps,
-            Fairness(groups, fairness.kinds),
-            finds_vacuity=False,
-            room=runs.room,
+            split, goal, valuation.atoms, steps, Fairness(groups, fair.kinds), finds_vacuity=False, room=runs.room
         )
         if result.lasso is not None:
             return replace(result, lasso=_plain(result.lasso, labels))

@@ -32,10 +32,7 @@ from conclave.liveness.valuation import Valuation
 
 
 class Suspects:
-    """The candidates for one obligation, computed on the graph with the sink state.
-
-    all_steps: whether a goal also counts as reachable if that takes faults or optional steps.
-    """
+    """The candidates for one obligation. With ``all_steps``, faults and optional steps may lead to a goal."""
 
     def __init__(self, runs: RunGraph, valuation: Valuation, obligation: Obligation, all_steps: bool) -> None:
         assert runs.way_out is not None
@@ -56,14 +53,9 @@ class Suspects:
             return empty, empty, empty
         rules = self._runs.exploration.system.rules
         is_fault = np.array([rule.kind is RuleKind.FAULT for rule in rules])[self._rule_of]
-        reaches_sink, masks = self._room(_only(hopeless, ~is_fault[hopeless.labels]))
-        if (
-            self._takes_all and (_reaches(hopeless, self._outside) & ~reaches_sink).any()
-        ):  # only faults lead on from there
-            masks = [
-                np.where(reaches_sink, faultless, faulty)
-                for faultless, faulty in zip(masks, self._room(hopeless)[1], strict=True)
-            ]
+        is_cut, masks = self._room(_only(hopeless, ~is_fault[hopeless.labels]))
+        if self._takes_all and (_reaches(hopeless, self._outside) & ~is_cut).any():  # only faults continue
+            masks = [np.where(is_cut, a, b) for a, b in zip(masks, self._room(hopeless)[1], strict=True)]
         if not masks[0].any():
             return empty, empty, empty
         is_open = (self.depth >= 0) & (self._starts if self._obligation.is_immediate else True)
@@ -76,13 +68,11 @@ class Suspects:
         cut_rules = np.unique(self._rule_of[graph.labels[self._is_cut[graph.labels]]])
         without_attempts = _only(graph, (np.isin(self._rule_of, cut_rules) == self._is_cut)[graph.labels])
         no_attempt = _reaches(without_attempts, self._outside)
-        every_rule = reaches_sink & ~no_attempt
-        for rule in cut_rules if every_rule.any() and cut_rules.size > 1 else ():
-            every_rule &= ~_reaches(
-                _only(graph, ((self._rule_of == rule) == self._is_cut)[graph.labels]), self._outside
-            )
+        by_all = reaches_sink & ~no_attempt
+        for rule in cut_rules if by_all.any() and cut_rules.size > 1 else ():
+            by_all &= ~_reaches(_only(graph, ((self._rule_of == rule) == self._is_cut)[graph.labels]), self._outside)
         one_attempt = _reaches(without_attempts, no_attempt | has_successor(graph.offsets, graph.targets, no_attempt))
-        return reaches_sink, [reaches_sink & ~no_attempt, every_rule, reaches_sink & ~one_attempt]
+        return reaches_sink, [reaches_sink & ~no_attempt, by_all, reaches_sink & ~one_attempt]
 
     @cached_property
     def _rule_of(self) -> Int32Array:

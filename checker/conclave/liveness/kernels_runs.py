@@ -9,10 +9,7 @@ SETTLED = 255
 
 @export
 def find_idle_states(offsets: Longs, labels: Halves, groups: Ints, states: int, idle: Longs, capacity: int) -> int:
-    """Count the non-terminal states that enable no fairness group, and store up to ``capacity`` of them in ``idle``.
-
-    groups: the group of each label, or a negative number.
-    """
+    """Count the non-terminal states that enable no fairness group, and store up to ``capacity`` of them in ``idle``."""
     count = 0
     edge = 0
     for state in range(states):

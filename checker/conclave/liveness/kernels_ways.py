@@ -121,10 +121,7 @@ def keep_who_can_stay(
     out_degree: Ints,
     queue: Ints,
 ) -> int:
-    """Unmark the states that have no infinite run within ``kept``, and return their number.
-
-    out_degree: initially 0; counts each state's edges to kept states.
-    """
+    """Unmark the states that have no infinite run within ``kept``, and count them. ``out_degree`` must be zeroed."""
     tail = 0
     for state in range(states):
         if kept[state] != 0:
@@ -169,10 +166,7 @@ def copy_inner_edges(
     inner_labels: Halves,
     inner_acceptance: Ints,
 ) -> int:
-    """Copy the subgraph induced by ``count`` vertices, and return its number of edges.
-
-    local: the number of each vertex in the subgraph, or a negative number.
-    """
+    """Copy the subgraph of the vertices whose ``local`` number is non-negative. Return its number of edges."""
     total = 0
     inner_offsets[0] = 0
     for i in range(count):
@@ -215,10 +209,7 @@ def walk_to_nearest(
     queue: Ints,
     walk: Longs,
 ) -> int:
-    """The kernel of ``shortest_walk``. Store the edges in ``walk``, last one first, and return their number.
-
-    enabled_at: a buffer indexed by group, initially -1.
-    """
+    """The kernel of ``shortest_walk``. Fill ``walk`` backward and return its length. ``enabled_at`` starts at -1."""
     seeks_disabled = False
     for group in range(groups):
         seeks_disabled = seeks_disabled or disable[group] != 0

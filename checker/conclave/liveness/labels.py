@@ -192,10 +192,10 @@ class Labels:
     def _arguments(self, block: Block, label: int) -> tuple[Argument, ...]:
         if block.message is None or block.queue is not None:
             return block.arguments
-        name, message_type = block.message
+        name, carried = block.message
         return (
             *block.arguments[:2],
-            Argument(name, message_type, message_type.unpack(label - block.first)),
+            Argument(name, carried, carried.unpack(label - block.first)),
             *block.arguments[2:],
         )
 

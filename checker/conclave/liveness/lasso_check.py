@@ -94,10 +94,7 @@ def check_run(graph: Graph, lasso: Lasso) -> list[str]:
 
 
 def check_lasso(run: ObservedRun, formula: Formula, kinds: Sequence[Kind]) -> list[str]:
-    """Return the reasons why ``run`` is not a fair counterexample to an LTL formula, if any.
-
-    kinds: the strength of each fairness group.
-    """
+    """Return the reasons why ``run`` is not a fair counterexample to an LTL formula, if any."""
     if not 0 <= run.loop_start < len(run.moments):
         return ["the loop has no steps"]
     problems = []

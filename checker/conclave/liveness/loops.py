@@ -57,27 +57,25 @@ def inner_edges(
     targets: UInt32Array,
     labels: UInt32Array,
     acceptance: Int32Array,
-    vertices: Int32Array,
+    members: Int32Array,
     local: Int32Array,
 ) -> tuple[Int64Array, UInt32Array, UInt32Array, Int32Array]:
-    """Return the offsets, targets, labels and acceptance of the edges between ``vertices``, in ``local`` numbers."""
-    max_edges = int((offsets[vertices + 1] - offsets[vertices]).sum())
-    sub_offsets = np.empty(vertices.size + 1, np.int64)
-    sub_targets, sub_labels = np.empty((2, max_edges), np.uint32)
+    """Return the offsets, targets, labels and acceptance of the edges between ``members``, in ``local`` numbers."""
+    max_edges = int((offsets[members + 1] - offsets[members]).sum())
+    starts = np.empty(members.size + 1, np.int64)
+    heads, tags = np.empty((2, max_edges), np.uint32)
     accepts = np.empty(max_edges if acceptance.size else 0, np.int32)
     graph = (offsets, targets, labels, acceptance, acceptance.size)
-    count = call(
-        copy_inner_edges, *graph, vertices, vertices.size, local, sub_offsets, sub_targets, sub_labels, accepts
-    )
-    return sub_offsets, sub_targets[:count].copy(), sub_labels[:count].copy(), accepts[:count].copy()
+    count = call(copy_inner_edges, *graph, members, members.size, local, starts, heads, tags, accepts)
+    return starts, heads[:count].copy(), tags[:count].copy(), accepts[:count].copy()
 
 
 def nearest(
     offsets: Int64Array,
     targets: UInt32Array,
     labels: UInt32Array,
-    vertex_acceptance: Int32Array,
-    edge_acceptance: Int32Array,
+    vertex_sets: Int32Array,
+    edge_sets: Int32Array,
     states: Int32Array,
     state_offsets: Int64Array,
     state_labels: UInt32Array,
@@ -101,15 +99,7 @@ def nearest(
     The last four arrays are buffers with a slot per vertex, plus one in ``walk``. ``parent_edge`` must be all -1, and
     is left so.
     """
-    component = (
-        offsets,
-        targets,
-        labels,
-        vertex_acceptance,
-        vertex_acceptance.size,
-        edge_acceptance,
-        edge_acceptance.size,
-    )
+    component = (offsets, targets, labels, vertex_sets, vertex_sets.size, edge_sets, edge_sets.size)
     graph = (states, state_offsets, state_labels, group_of_label, group_of_label.size)
     enabled_at = np.full(take.size, -1, np.int64)
     goals = (start, goal, acceptance, take, disable, take.size, enabled_at)
@@ -292,9 +282,9 @@ class LoopFinder:
         improved = True
         while improved:
             improved = False
-            vertices = [self.component.source(edge) for edge in loop]
+            visits = [self.component.source(edge) for edge in loop]
             cycles = [
-                (j - i, i, j) for i in range(len(loop)) for j in range(i + 1, len(loop)) if vertices[i] == vertices[j]
+                (j - i, i, j) for i in range(len(loop)) for j in range(i + 1, len(loop)) if visits[i] == visits[j]
             ]
             for _, i, j in sorted(cycles, reverse=True):
                 for shorter in (loop[i:j], loop[:i] + loop[j:]):

@@ -52,8 +52,8 @@ def _of(formula: Formula, positive: bool) -> list[Obligation]:
     if is_propositional(formula):
         return [Obligation(start=Not(formula) if positive else formula)]
     match formula:
-        case Not(operand):
-            return _of(operand, not positive)
+        case Not(body):
+            return _of(body, not positive)
         case Implies(left, right):
             return _of(Or(Not(left), right), positive)
         case LeadsTo(left, right):
@@ -63,18 +63,14 @@ def _of(formula: Formula, positive: bool) -> list[Obligation]:
             if isinstance(formula, And) == positive:
                 return [*lhs, *rhs]
             return [merged for a in lhs for b in rhs if (merged := _either(a, b)) is not None]
-        case Always(operand) | Eventually(operand):
-            return (
-                _always(operand, positive)
-                if isinstance(formula, Always) == positive
-                else _eventually(operand, positive)
-            )
-        case Until(_, operand) | Branching(path="A", operator="F", parts_=(operand,)) if positive:
-            return _eventually(operand, positive)
-        case Branching(path="A", operator="G", parts_=(operand,)) if positive:
-            return _always(operand, positive)
-        case Branching(path="E", operator="F", parts_=(operand,)) if positive and is_propositional(operand):
-            return [Obligation(goals=(operand,), is_immediate=True)]
+        case Always(body) | Eventually(body):
+            return _always(body, positive) if isinstance(formula, Always) == positive else _eventually(body, positive)
+        case Until(_, body) | Branching(path="A", operator="F", parts_=(body,)) if positive:
+            return _eventually(body, positive)
+        case Branching(path="A", operator="G", parts_=(body,)) if positive:
+            return _always(body, positive)
+        case Branching(path="E", operator="F", parts_=(body,)) if positive and is_propositional(body):
+            return [Obligation(goals=(body,), is_immediate=True)]
     return []
 
 
@@ -82,17 +78,12 @@ def _always(operand: Formula, positive: bool) -> list[Obligation]:
     return [replace(obligation, is_anywhere=True) for obligation in _of(operand, positive) if obligation.goals]
 
 
-def _eventually(operand: Formula, positive: bool) -> list[Obligation]:
-    if (goal := _goal(operand, positive)) is not None:
+def _eventually(body: Formula, positive: bool) -> list[Obligation]:
+    if (goal := _goal(body, positive)) is not None:
         return [Obligation(met=(goal,), goals=(goal,))]
-    if (
-        isinstance(operand, Always if positive else Eventually)
-        and (goal := _goal(operand.parts[0], positive)) is not None
-    ):
+    if isinstance(body, Always if positive else Eventually) and (goal := _goal(body.parts[0], positive)) is not None:
         return [Obligation(is_anywhere=True, goals=(goal,))]
-    return [
-        obligation for obligation in _of(operand, positive) if obligation.is_lasting and not obligation.is_immediate
-    ]
+    return [ob for ob in _of(body, positive) if ob.is_lasting and not ob.is_immediate]
 
 
 def _goal(operand: Formula, positive: bool) -> Formula | None:

@@ -94,13 +94,12 @@ def synchronize(
     successor: Int32Array,
     accepts: Int32Array,
     vertex_of: Int32Array,
-    free_memory: int,
+    budget: int,
 ) -> tuple[int, Int32Array, Int64Array, UInt32Array, UInt32Array, Int32Array]:
     """Return 0, the state of each vertex, and the offsets, targets, labels and acceptance of the edges.
 
-    If memory runs out, return the number of vertices so far instead of 0, and no edges. Vertices and edges are found in
-    two passes, so that no array is larger than needed. ``vertex_of`` must be zeroed; ``kernels_product.py`` describes
-    the parameters.
+    Beyond ``budget`` bytes, return the number of vertices so far instead of 0, and no edges. Two passes ensure that no
+    array is larger than needed. ``vertex_of`` must be zeroed; see ``kernels_product.py``.
     """
     roots = int(initial.size)
     capacity = max(FIRST_ROOM, roots)
@@ -110,15 +109,11 @@ def synchronize(
     graph = (offsets, offsets.size - 1, targets, labels, state_atoms, label_atoms, step_mask)
     automaton = (first, want, care, successor)
     progress = np.array([0, roots, 0], np.int64)
-    outcome = FULL if roots * PER_NODE <= free_memory else NO_ROOM
+    outcome = FULL if roots * PER_NODE <= budget else NO_ROOM
     while outcome == FULL:
-        outcome = call(
-            number_nodes, *graph, *automaton, vertex_of, state_of, automaton_of, capacity, free_memory, progress
-        )
+        outcome = call(number_nodes, *graph, *automaton, vertex_of, state_of, automaton_of, capacity, budget, progress)
         if outcome == FULL:
-            state_of, automaton_of = (
-                np.append(array, np.empty(capacity, np.int32)) for array in (state_of, automaton_of)
-            )
+            state_of, automaton_of = (np.append(a, np.empty(capacity, np.int32)) for a in (state_of, automaton_of))
             capacity *= 2
     vertices, edges = int(progress[NODES]), int(progress[EDGES])
     if outcome == NO_ROOM:

@@ -118,15 +118,13 @@ class QuotientGraph(RunGraph):
             inverses = np.insert(inverses, offsets[self.linear.idle + 1], packed(range(search.symmetry.group.nodes)))
         return inverses
 
-    def images_of_groups(self, permutation: Order) -> Int64Array:
+    def images_of_groups(self, perm: Order) -> Int64Array:
         """Return the image of each fairness group under a proved symmetry."""
         system, group_of = self.exploration.system, self.fairness.group_of_label
         label_image = np.arange(system.labels)
-        for k, image in enumerate(self.search.prover.proved[permutation].images):
+        for k, image in enumerate(self.search.prover.proved[perm].images):
             source, target = system.instances[k], system.instances[image]
-            messages = (
-                self._messages(source.rule, permutation) if source.message_code is not None else np.zeros(1, np.int64)
-            )
+            messages = self._messages(source.rule, perm) if source.message_code is not None else np.zeros(1, np.int64)
             label_image[source.label : source.label + messages.size] = target.label + messages
         group_image = np.arange(self.fairness.groups)
         fair_labels = np.flatnonzero(group_of >= 0)

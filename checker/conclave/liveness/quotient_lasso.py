@@ -88,6 +88,7 @@ def unfold(threads: Threads, scc: Around) -> Unfolded | None:
     cycle_perms = threads.back(edges[inner], scc.frames[sources[inner]], scc.frames[targets[inner]])
     generators, generator_of = distinct(cycle_perms)
     index_of = {perm: k for k, perm in enumerate(perms)}
+    # Number the fairness groups and acceptance sets as the root does.
     groups = arena.fairness.groups
     group = arena.fairness.group_of_label[arena.labels[edges]]
     frames, frame_of = distinct(scc.frames)
@@ -96,6 +97,7 @@ def unfold(threads: Threads, scc: Around) -> Unfolded | None:
     bits = to_root.shape[1] - groups
     accepted = [arena.node_acceptance[members] >> bit & 1 for bit in range(bits)]
     all_targets, all_labels, acceptance = [], [], np.zeros(len(perms) * size + 1, np.int32)
+    # Copy the SCC once per permutation. An edge's label is its fairness group plus one, or 0 for none.
     for k, perm in enumerate(perms):
         composed = np.array([index_of[then(perm, tuple(generator))] for generator in generators.tolist()], np.int64)
         edge_targets = np.full(edges.size, len(perms) * size)
@@ -155,33 +157,30 @@ def _ways_into(unfolded: Unfolded, depth: Int64Array) -> list[tuple[int, _Way]]:
     return candidates
 
 
-def _of_model(
-    search: QuotientSearch, linear: Resting, threads: Threads, stages: Stages, candidate: _Way
-) -> QuotientLasso:
+def _of_model(search: QuotientSearch, linear: Resting, threads: Threads, stages: Stages, choice: _Way) -> QuotientLasso:
     """Replay a run of representatives as a run of the model."""
-    numbers = [linear.original(vertex) for vertex in stages.path(candidate.entry)]
-    if candidate.unfolded is None and len(numbers) > 1 and numbers[-1] == numbers[-2]:
+    numbers = [linear.original(vertex) for vertex in stages.path(choice.entry)]
+    if choice.unfolded is None and len(numbers) > 1 and numbers[-1] == numbers[-2]:
         numbers.pop()  # stuttering is not a step
     representatives = np.stack([search.quotient.state(number) for number in numbers])
     prefix, steps = search.runs.through(representatives)
     states, labels = list(prefix), steps.tolist()
     before = len(labels)
-    if candidate.unfolded is not None:
-        _, start_perm = candidate.unfolded.place(candidate.start)
+    if choice.unfolded is not None:
+        # Find the permutation from the unfolding to the concrete run, then match each edge with a concrete step.
+        _, start_perm = choice.unfolded.place(choice.start)
         _, packed = search.symmetry.canonical(np.stack(states[-1:]))
         first = then(inverse(tuple(unpacked(packed, threads.nodes)[0].tolist())), inverse(start_perm))
         groups = threads.acts(inverse(first))
-        for label, vertex in candidate.loop:
-            number, frame = candidate.unfolded.place(vertex)
+        for label, vertex in choice.loop:
+            number, frame = choice.unfolded.place(vertex)
             target = search.symmetry.renamed(search.quotient.state(number), inverse(then(first, frame)))
             group = -1 if label == 0 else int(groups[label - 1])
-            successors, step_labels = search.runs.successors(states[-1])
-            is_match = (successors == target).all(axis=1) & (
-                threads.arena.fairness.group_of_label[step_labels] == group
-            )
-            index = int(np.flatnonzero(is_match)[0])
+            successors, options = search.runs.successors(states[-1])
+            fits = (successors == target).all(axis=1) & (threads.arena.fairness.group_of_label[options] == group)
+            index = int(np.flatnonzero(fits)[0])
             states.append(successors[index].copy())
-            labels.append(int(step_labels[index]))
+            labels.append(int(options[index]))
     return QuotientLasso(
         initial=0,
         prefix=(),

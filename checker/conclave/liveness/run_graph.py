@@ -212,10 +212,8 @@ class RunGraph:
 
     def decide(self, claim: Formula, valuation: Valuation) -> Result:
         """Decide ``formula``, given a valuation from ``extend_valuation``."""
-        variant = self.resting(claim)
-        return check(
-            variant.graph, claim, valuation.atoms, valuation.steps, variant.fairness, room=self.room, read=self.read
-        )
+        view = self.resting(claim)
+        return check(view.graph, claim, valuation.atoms, valuation.steps, view.fairness, room=self.room, read=self.read)
 
     @cached_property
     def all_end_at_horizon(self) -> bool:

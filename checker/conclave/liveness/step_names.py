@@ -91,18 +91,16 @@ def _split(arguments: str) -> list[str]:
     return parts
 
 
-def _values_of(rule: Rule, name: str, value_type: Type) -> Collection[str] | None:
+def _values_of(rule: Rule, name: str, domain: Type) -> Collection[str] | None:
     """Return the values of an argument as traces show them, or None if there are too many."""
     if rule.network is not None and rule.receivers is not None and name == rule.message_names[0]:
-        return [value_type.show(node) for node in value_type.values() if node in rule.receivers]
+        return [domain.show(node) for node in domain.values() if node in rule.receivers]
     for parameter in rule.parameters:
         if parameter.name == name and parameter.probabilities:
-            return [value_type.show(value) for value in parameter.values()]
-    if value_type.size > _MOST_VALUES:
+            return [domain.show(value) for value in parameter.values()]
+    if domain.size > _MOST_VALUES:
         return None
-    return (
-        [value_type.show(value) for value in value_type.values()] if value_type.size < 50 else _shown_values(value_type)
-    )
+    return [domain.show(value) for value in domain.values()] if domain.size < 50 else _shown_values(domain)
 
 
 @lru_cache(maxsize=16)

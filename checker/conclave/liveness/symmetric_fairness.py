@@ -3,18 +3,20 @@
 Every successor is permuted to its representative, so one fairness group has different numbers in different states. In
 each SCC we therefore translate all groups to the numbering of one state, the *root*. The cycles through the root
 generate a permutation group, and an orbit of fairness groups under it is a *thread*. A run that takes all cycles
-infinitely often treats all members of a thread equally, so fairness can be decided per thread (E. A. Emerson, A. P.
-Sistla, *Utilizing symmetry when model checking under fairness assumptions*, TOPLAS 19(4), 1997).
+infinitely often treats all members of a thread equally, so fairness can be decided per thread.
 
-Example: two nodes pass a token with ``give(i)``, and each always enables a weakly fair ``log(i)``, which leaves the SCC
-unless node i holds the token. The quotient has one state, in which node 0 is the holder:
+Example: two nodes pass a token with ``give(i)``. Each always enables a weakly fair step ``log(i)``, which changes
+nothing if node i holds the token, and otherwise ends the run. In the quotient, the SCC is one state, in which node 0
+holds the token:
 
     root --give(0), then swap the nodes--> root
     root --log(0)--> root
 
-``log(1)`` is always enabled and never taken inside the SCC, which looks unfair. But the swap puts ``log(0)`` and
-``log(1)`` into one thread, and that thread is taken. Indeed, the model has the fair loop ``log(0) give(0) log(1)
-give(1)``.
+``log(1)`` is always enabled and never taken inside the SCC, which looks unfair. But the swap puts both ``log`` steps
+into one thread, which is taken. Indeed, the model has the fair loop ``log(0) give(0) log(1) give(1)``.
+
+See E. A. Emerson, A. P. Sistla, *Utilizing symmetry when model checking under fairness assumptions*, TOPLAS 19(4),
+1997.
 """
 
 from __future__ import annotations
@@ -177,36 +179,33 @@ class _Components:
         cyclic = np.concatenate(self.members)
         unique_frames, frame_of = distinct(frames[cyclic])
         to_root = np.array([self.threads.acts(tuple(row)) for row in inverted(unique_frames).tolist()])
-        frame_index = np.zeros(arena.nodes, np.int64)
-        frame_index[cyclic] = frame_of
+        frame_at = np.zeros(arena.nodes, np.int64)
+        frame_at[cyclic] = frame_of
 
-        def thread_index(vertices: Int64Array, requirements: Int64Array) -> Int64Array:
+        def thread_index(vertices: Int64Array, items: Int64Array) -> Int64Array:
             """Return the flat (SCC, thread) index of each requirement, numbered as at its vertex."""
-            indices: Int64Array = (
-                component[vertices] * size
-                + thread_of[component[vertices], to_root[frame_index[vertices], requirements]]
+            flat: Int64Array = (
+                component[vertices] * size + thread_of[component[vertices], to_root[frame_at[vertices], items]]
             )
-            return indices
+            return flat
 
         # Count the (vertex, group) pairs that enable each thread, and mark the threads taken inside the SCC.
         group = fairness.group_of_label[arena.labels[self.edges]]
         is_fair_edge = group >= 0
         enabled = np.sort(self.sources[is_fair_edge] * groups + group[is_fair_edge], kind="stable")
         enabled = enabled[np.diff(enabled, prepend=-1) > 0]  # each group once per vertex
-        vertices, enabled_group = enabled // max(groups, 1), enabled % max(groups, 1)
-        enabled_count = np.bincount(thread_index(vertices, enabled_group), minlength=self.count * size).reshape(
-            self.count, size
-        )
+        vertices, group_ids = enabled // max(groups, 1), enabled % max(groups, 1)
+        counts = np.bincount(thread_index(vertices, group_ids), minlength=self.count * size).reshape(self.count, size)
         taken = np.zeros(self.count * size, np.bool_)
         inside = is_fair_edge & self.is_inner
         taken[thread_index(self.sources[inside], group[inside])] = True
-        is_starved = (enabled_count > 0) & ~taken.reshape(self.count, size)
+        is_starved = (counts > 0) & ~taken.reshape(self.count, size)
         # A starved weak thread makes the SCC unfair if every vertex enables all of its groups.
-        thread_size = np.zeros_like(enabled_count)
+        thread_size = np.zeros_like(counts)
         np.add.at(thread_size, (np.arange(self.count)[:, None], thread_of), 1)
         weak = np.zeros(size, np.bool_)
         weak[:groups] = [kind is Kind.WEAK for kind in fairness.kinds]
-        always_enabled = enabled_count == thread_size * np.array([members.size for members in self.members])[:, None]
+        always_enabled = counts == thread_size * np.array([members.size for members in self.members])[:, None]
         is_fair = ~(is_starved & weak & always_enabled).any(axis=1)
         # Every thread of acceptance sets must be visited.
         visited = np.zeros(self.count * size, np.bool_)
@@ -214,7 +213,7 @@ class _Components:
             accepting = cyclic[arena.node_acceptance[cyclic] >> bit & 1 == 1]
             visited[thread_index(accepting, np.full(accepting.size, groups + bit))] = True
         is_fair &= np.take_along_axis(visited.reshape(self.count, size), thread_of[:, groups:], axis=1).all(axis=1)
-        enables_starved = (is_starved & ~weak).ravel()[thread_index(vertices, enabled_group)]
+        enables_starved = (is_starved & ~weak).ravel()[thread_index(vertices, group_ids)]
         is_removed = np.zeros(arena.nodes, np.bool_)
         is_removed[vertices[enables_starved]] = True
         return is_fair, is_removed

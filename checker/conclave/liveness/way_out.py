@@ -88,13 +88,11 @@ class WayOut:
         """Replace the edges whose labels are in ``is_horizon`` by edges to the sink, labeled from ``first`` on."""
         kept = ~is_horizon[graph.labels]
         offsets = graph.offsets - np.searchsorted(np.flatnonzero(~kept), graph.offsets)
-        positions = offsets[beyond.states + 1]
-        targets = np.insert(graph.targets[kept], positions, graph.states)
-        labels = np.insert(graph.labels[kept], positions, beyond.numbers + np.uint32(first))
+        slots = offsets[beyond.states + 1]
+        targets = np.insert(graph.targets[kept], slots, graph.states)
+        labels = np.insert(graph.labels[kept], slots, beyond.numbers + np.uint32(first))
         offsets = offsets + np.searchsorted(beyond.states, np.arange(graph.states + 1))
-        return WayOut(
-            Graph.from_arrays(np.append(offsets, offsets[-1]), targets, labels, graph.initial), kept, positions
-        )
+        return WayOut(Graph.from_arrays(np.append(offsets, offsets[-1]), targets, labels, graph.initial), kept, slots)
 
     def of_states(self, values: BoolArray) -> BoolArray:
         """Extend a mask over the original states to the sink."""

@@ -77,16 +77,14 @@ class Prospect:
         ``has_maximum=False`` if the maximum is known to be infinite.
         """
         quotient, weights, is_unbounded = self._ways(costs)
-        minimum, best = self.solver.value(quotient, weights, False, self.initial)
+        low, best = self.solver.value(quotient, weights, False, self.initial)
         if is_unbounded or not has_most:
-            return Average(counter, minimum, None), None
-        maximum, worst = self.solver.value(quotient, weights, True, self.initial, least=best)
-        if minimum == maximum:
-            return Average(counter, minimum, maximum), None
-        weights, threshold = self.steps.weights(costs), ceil(maximum.low)
-        return Average(counter, minimum, maximum), run_of(
-            self.steps, worst, self.initial, self.goal, weights, threshold
-        )
+            return Average(counter, low, None), None
+        high, worst = self.solver.value(quotient, weights, True, self.initial, least=best)
+        if low == high:
+            return Average(counter, low, high), None
+        weights, threshold = self.steps.weights(costs), ceil(high.low)
+        return Average(counter, low, high), run_of(self.steps, worst, self.initial, self.goal, weights, threshold)
 
     @cached_property
     def when_certain(self) -> Prospect | None:
@@ -100,9 +98,7 @@ class Prospect:
         return Prospect(mdp, Fairness.none(0), self.initial[is_sure[self.initial]], self.goal, solver=self.solver)
 
     def average_at_random(self, costs: NDArray[Any]) -> Value | None:
-        """Return the expected cost if initial states and steps are chosen uniformly, or None if runs may never
-        arrive.
-        """
+        """Return the expected cost under uniform choice of initial state and steps; None if runs may never arrive."""
         chain = self._at_random
         if chain.traps.any():
             return None

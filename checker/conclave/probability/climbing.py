@@ -68,8 +68,6 @@ def climb(
 
 def _limit(first: Int64Array, second: Int64Array, third: Int64Array) -> NDArray[np.float64]:
     """Estimate the limit of a geometric sequence by Aitken's delta-squared method (A. C. Aitken, 1926)."""
-    old_gap, new_gap = (second - first).astype(np.float64), (third - second).astype(np.float64)
-    shrinks = old_gap > new_gap
-    return np.asarray(
-        third + np.divide(new_gap * new_gap, old_gap - new_gap, out=np.zeros_like(new_gap), where=shrinks), np.float64
-    )
+    old, new = (second - first).astype(np.float64), (third - second).astype(np.float64)
+    shrinks = old > new
+    return np.asarray(third + np.divide(new * new, old - new, out=np.zeros_like(new), where=shrinks), np.float64)

@@ -79,15 +79,15 @@ def _in_machine_code(
         rows[:, :-1] = rows[:, 1:]
         rows[:, -1, GOAL] = ONE
         pair = []
-        for maximize, extreme in ((0, np.min), (1, np.max)):
-            if maximize:  # the minimum is a good starting point
+        for is_max, extreme in ((0, np.min), (1, np.max)):
+            if is_max:  # the minimum is a good starting point
                 np.maximum(rows[1, -1], rows[0, -1], out=rows[1, -1])
             while budget > 0 and call(
-                raise_values, *arrays, maximize, 0, states, span * states, ONE, rows[maximize].reshape(-1)
+                raise_values, *arrays, is_max, 0, states, span * states, ONE, rows[is_max].reshape(-1)
             ):
                 keep_going()
                 budget -= weights.size + 4 * BASE
-            pair.append(Fraction(int(extreme(rows[maximize, -1, initial])), ONE))
+            pair.append(Fraction(int(extreme(rows[is_max, -1, initial])), ONE))
         if budget <= 0:
             break
         cdf.append(pair)

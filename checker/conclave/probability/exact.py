@@ -55,14 +55,10 @@ def components_of(mdp: Process, kept: Any = None) -> Iterator[list[int]]:
 
 
 def exact_values(
-    mdp: Process,
-    weights: UInt32Array,
-    maximize: bool,
-    terminal_values: Mapping[int, int],
-    report: Callable[[str], None],
+    mdp: Process, weights: UInt32Array, maximize: bool, terminals: Mapping[int, int], report: Callable[[str], None]
 ) -> list[Rational]:
     """Return the maximum or minimum expected total weight from each state."""
-    values = [fmpq(terminal_values.get(state, 0)) for state in range(mdp.states)]
+    values = [fmpq(terminals.get(state, 0)) for state in range(mdp.states)]
     solved = 0
     for component in components_of(mdp):
         inside = set(component)
@@ -149,27 +145,24 @@ def _solved(rows: Mapping[int, Row], poll: Callable[[], None]) -> dict[int, Rati
             continue
         if fill_in > DENSE_FILL and len(factors) <= MOST_DENSE:
             break
-        equation = factors.pop(state)
-        if state in equation:
-            p_exit = 1 - equation.pop(state)
-            equation, constants[state] = (
-                {target: p / p_exit for target, p in equation.items()},
-                constants[state] / p_exit,
-            )
-        for target in equation:
+        terms = factors.pop(state)
+        if state in terms:
+            p_exit = 1 - terms.pop(state)
+            terms, constants[state] = {target: p / p_exit for target, p in terms.items()}, constants[state] / p_exit
+        for target in terms:
             readers[target].discard(state)
         for reader in readers.pop(state) - {state}:
             reader_row = factors[reader]
             p = reader_row.pop(state)
             constants[reader] += p * constants[state]
-            for target, factor in equation.items():
+            for target, factor in terms.items():
                 reader_row[target] = reader_row.get(target, ZERO) + p * factor
                 readers[target].add(reader)
-        eliminated.append((state, equation))
+        eliminated.append((state, terms))
     values = _by_matrix(constants, factors) if factors else {}
-    for state, equation in reversed(eliminated):
+    for state, terms in reversed(eliminated):
         poll()
-        values[state] = constants[state] + sum(p * values[target] for target, p in equation.items())
+        values[state] = constants[state] + sum(p * values[target] for target, p in terms.items())
     return values
 
 

@@ -70,7 +70,7 @@ def reward_names(counters: Iterable[str]) -> dict[str, str]:
         name = re.sub(r"[^a-z0-9_]+", "_", counter.lower())[:40].strip("_")
         name = name if name[:1].isalpha() and name not in _KEYWORDS else f"count_{name}".rstrip("_")
         names[counter] = next(
-            unique for unique in chain([name], (f"{name}_{k}" for k in count(2))) if unique not in names.values()
+            option for option in chain([name], (f"{name}_{k}" for k in count(2))) if option not in names.values()
         )
     return names
 

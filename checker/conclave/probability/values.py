@@ -129,12 +129,7 @@ def _by_iteration(
     if mdp.states <= SMALL or not mdp.is_coarse:
         return None
     result = climb(
-        mdp,
-        weights,
-        maximize,
-        trap_value,
-        lambda estimate, scale: _proved(mdp, weights, maximize, estimate, scale),
-        on_sweep,
+        mdp, weights, maximize, trap_value, lambda guess, unit: _proved(mdp, weights, maximize, guess, unit), on_sweep
     )
     if result is None:
         return None

@@ -90,11 +90,7 @@ class _Beside:
         for name, (stored_steps, model_steps) in steps.items():
             self._demand_equal(name, z3.Or(stored_steps), z3.Or(model_steps), inside)
         # Outside the invariant, compiler versions may differ on model errors and on the horizon.
-        horizon = [
-            encoded.enabled
-            for encoded in encoding.instances
-            if encoding.system.rules[encoded.instance.rule] in HORIZONS
-        ]
+        horizon = [step.enabled for step in encoding.instances if encoding.system.rules[step.instance.rule] in HORIZONS]
         is_regular = z3.Not(z3.Or(self._goal.fault, *horizon))
         good = self._term(stored.good)
         self._demand_none("good", z3.And(self._typed, is_regular, good, self._goal.violated, not self._has_more))

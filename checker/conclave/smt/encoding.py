@@ -118,9 +118,7 @@ class Encoding:
 
     def relation(self, instance: EncodedInstance, after: StateVector) -> Term:
         """Return the transition relation of ``instance`` between ``now`` and ``after``."""
-        equations = [
-            primed == instance.after.get(index, self.now.terms[index]) for index, primed in enumerate(after.terms)
-        ]
+        equations = [var == instance.after.get(index, self.now.terms[index]) for index, var in enumerate(after.terms)]
         return z3.And(instance.enabled, *equations)
 
     @cached_property

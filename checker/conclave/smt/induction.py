@@ -26,10 +26,7 @@ from conclave.smt.unrolling import Unrolling
 
 
 class Induction:
-    """Incremental k-induction for one property. The base case and the step share one unrolling.
-
-    candidates: unproved lemmas that may strengthen the hypothesis.
-    """
+    """Incremental k-induction for one property. ``candidates`` are unproved lemmas that may strengthen it."""
 
     def __init__(self, goal: Goal, limits: Limits, candidates: Sequence[Predicate] = ()) -> None:
         self._goal, self._limits = goal, limits
@@ -44,9 +41,7 @@ class Induction:
         return z3.Not(z3.Or(encoding.violated(predicate, Scope.ALWAYS), encoding.undefined(predicate, Scope.ALWAYS)))
 
     def prove(self, max_k: int, conflicts: int) -> SymbolicResult | None:
-        """Continue up to ``max_k``. Return None if undecided or if a query exceeds ``conflicts``. May raise
-        ``GaveUp``.
-        """
+        """Continue up to ``max_k``. Return None if undecided or a query exceeds ``conflicts``. May raise ``GaveUp``."""
         self._runs.solver.set("max_conflicts", conflicts)
         try:
             while self._k <= max_k:

@@ -33,18 +33,12 @@ class Obligation:
 def name_of(goal: Goal, instance: EncodedInstance) -> str:
     """Return a name such as ``stand(i=0)``, plus the slot for a delivery from an unordered link."""
     system = goal.encoding.system
-    source = instance.instance
-    name = f"{system.rules[source.rule].name}({', '.join(str(argument) for argument in source.arguments)})"
-    siblings = [
-        i
-        for i in goal.encoding.instances
-        if i.instance.rule == source.rule and i.instance.arguments == source.arguments
+    step = instance.instance
+    name = f"{system.rules[step.rule].name}({', '.join(str(argument) for argument in step.arguments)})"
+    slots = [
+        i for i in goal.encoding.instances if i.instance.rule == step.rule and i.instance.arguments == step.arguments
     ]
-    return (
-        name
-        if len(siblings) == 1
-        else f"{name} slot {next(k for k, sibling in enumerate(siblings) if sibling is instance)}"
-    )
+    return name if len(slots) == 1 else f"{name} slot {next(k for k, slot in enumerate(slots) if slot is instance)}"
 
 
 def invariant_of(goal: Goal, lemmas: Sequence[Term]) -> Term:

@@ -44,10 +44,7 @@ class _Round:
 
 
 class Rounds:
-    """All runs of up to ``len(self)`` rounds, in one incremental solver.
-
-    is_complete: whether no run has another round.
-    """
+    """All runs of up to ``len(self)`` rounds, in one solver. ``is_complete`` means that no run has another round."""
 
     def __init__(self, system: SystemCircuit, solver: SatSolver) -> None:
         self.system = system

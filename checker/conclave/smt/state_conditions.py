@@ -34,39 +34,32 @@ def well_typed(state: StateVector) -> list[Term]:
 def _parts(system: TransitionSystem, state: StateVector) -> list[Term]:
     cells = state.complete
     return [
-        part
-        for value_type, numbers_ in system.places.values()
-        for part in typed(value_type, [cells[n] for n in numbers_])
+        part for declared, indices in system.places.values() for part in typed(declared, [cells[n] for n in indices])
     ]
 
 
-def typed(value_type: Type, leaves: Sequence[Translated]) -> list[Term]:
-    """Return the conditions under which ``leaves`` encode a value of ``value_type``."""
+def typed(type_: Type, leaves: Sequence[Translated]) -> list[Term]:
+    """Return the conditions under which ``leaves`` encode a value of the type."""
     keep_going()
-    if isinstance(value_type, types.RecordType):
-        fields = [leaves[start:end] for start, end in pairwise(value_type.starts)]
-        parts = [p for part, field in zip(value_type.types, fields, strict=True) for p in typed(part, field)]
-        return parts + _typed_union(value_type, fields) if isinstance(value_type, UnionType) else parts
-    if isinstance(value_type, types.MapType):
-        width = len(value_type.of.leaves)
-        return [
-            p for k in range(len(value_type.keys)) for p in typed(value_type.of, leaves[k * width : (k + 1) * width])
-        ]
-    if isinstance(value_type, types.OptionalType) and not value_type.is_scalar:
-        blank = [
-            equals(leaf, value)
-            for leaf, value in zip(leaves[1:], value_type.of.split(value_type.of.first), strict=True)
-        ]
-        return [z3.Or(leaves[0], z3.And(blank)), *typed(value_type.of, leaves[1:])]
-    if isinstance(value_type, types.BagType):
-        return _typed_bag(value_type, leaves)
-    if isinstance(value_type, types.FifoType):
+    if isinstance(type_, types.RecordType):
+        fields = [leaves[start:end] for start, end in pairwise(type_.starts)]
+        parts = [p for part, field in zip(type_.types, fields, strict=True) for p in typed(part, field)]
+        return parts + _typed_union(type_, fields) if isinstance(type_, UnionType) else parts
+    if isinstance(type_, types.MapType):
+        width = len(type_.of.leaves)
+        return [p for k in range(len(type_.keys)) for p in typed(type_.of, leaves[k * width : (k + 1) * width])]
+    if isinstance(type_, types.OptionalType) and not type_.is_scalar:
+        blank = [equals(leaf, value) for leaf, value in zip(leaves[1:], type_.of.split(type_.of.first), strict=True)]
+        return [z3.Or(leaves[0], z3.And(blank)), *typed(type_.of, leaves[1:])]
+    if isinstance(type_, types.BagType):
+        return _typed_bag(type_, leaves)
+    if isinstance(type_, types.FifoType):
         assert isinstance(leaves[0], Queue)
-        return _typed_queue(value_type, leaves[0])
+        return _typed_queue(type_, leaves[0])
     leaf = leaves[0]
     if not isinstance(leaf, Number):
         return []
-    bounds = value_type.scalar_leaves[0]
+    bounds = type_.scalar_leaves[0]
     if leaf.term is None:
         return [z3.BoolVal(bounds.low <= leaf.low <= bounds.high)]
     if leaf.low + (1 << leaf.width) - 1 <= bounds.high:
@@ -159,11 +152,11 @@ def initial_conditions(state: StateVector) -> list[Term]:
     system = state.system
     cells = state.complete
     parts = well_typed(state)
-    for name, (_, numbers_) in system.places.items():
-        if all(n in system.constants for n in numbers_):
+    for name, (_, indices) in system.places.items():
+        if all(n in system.constants for n in indices):
             continue
         values = system.model.initial_values[name]
-        parts.append(_initial(values, [cells[n] for n in numbers_]))
+        parts.append(_initial(values, [cells[n] for n in indices]))
     return [part for part in (simplified(part) for part in parts) if not z3.is_true(part)]
 
 

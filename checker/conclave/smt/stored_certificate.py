@@ -58,9 +58,7 @@ def read_certificate(text: str) -> StoredCertificate:
         parts = [*declared[:count], *used, defined[name], f"(assert {applied(name, names[:count])})"]
         return z3.And(_parsed(parts))
 
-    constants = [
-        equation.arg(0) for equation in _parsed([*declared, *(f"(assert (= {name} {name}))" for name in names)])
-    ]
+    constants = [eq.arg(0) for eq in _parsed([*declared, *(f"(assert (= {name} {name}))" for name in names)])]
     if [symbol(f"{constant}'") for constant in constants[:size]] != names[size:]:
         raise NotSmtLib("the state after a step has other variables than the state before")
     return StoredCertificate(

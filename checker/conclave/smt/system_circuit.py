@@ -33,10 +33,7 @@ class Move:
 
 
 class SystemCircuit:
-    """A circuit whose first inputs are the state bits, in the order of the encoding's constants.
-
-    bit_ranges: the state bits of each constant, by index.
-    """
+    """A circuit whose first inputs are the state bits. ``bit_ranges`` gives the bits of each encoding constant."""
 
     def __init__(self, encoding: Encoding) -> None:
         self.encoding = encoding
