@@ -1,1 +1,1 @@
-"""Measurements: Conclave beside other checkers, and what its parts cost."""
+"""Benchmarks that compare Conclave with other checkers and measure its parts. Start with ``__main__.py``."""

@@ -1,7 +1,7 @@
-"""Conclave beside SPIN, Rumur and TLC: ``python -m benchmarks`` prints the first tables of ``README.md``.
+"""Compare Conclave with SPIN, Rumur and TLC: ``python -m benchmarks`` prints the first tables of ``README.md``.
 
-Every checker starts from the source of a model and ends with a verdict. They take turns; medians are printed. All must
-find the same numbers of states and transitions, except where SPIN's partial-order reduction leaves some out.
+Each checker is timed from model source to verdict. The checkers alternate, and the tables show medians. All must report
+the same numbers of states and transitions, except under SPIN's partial-order reduction.
 """
 
 from __future__ import annotations
@@ -20,46 +20,46 @@ from benchmarks.peers import PEERS, Checker, Conclave, Measured
 from benchmarks.process import Failed
 
 ENOUGH = 10
-"""Seconds on one line after which a checker gets no further round: noise matters less in long runs."""
+"""Total time on one benchmark after which a checker is not repeated: noise matters less in long measurements."""
 
 WARM_UP = ("chang-roberts", "n=6", "--exhaustive")
 """A search with temporal properties that is long enough to have the optimized kernels compiled and cached."""
 
 Results = dict[str, Measured]
-"""Of one line, by checker; Conclave is the first."""
+"""The measurements of one benchmark, by checker name. Conclave comes first."""
 
 
 def main() -> int:
-    """Measure the chosen lines; 1 if any counts differ."""
-    chosen = _arguments()
-    conclaves = [Conclave(threads=chosen.threads)]
-    if chosen.beside:
-        conclaves.append(Conclave("other Conclave", chosen.beside, chosen.threads))
+    """Run the selected benchmarks. Return 1 if any counts differ."""
+    args = _arguments()
+    conclaves = [Conclave(threads=args.threads)]
+    if args.beside:
+        conclaves.append(Conclave("other Conclave", args.beside, args.threads))
     checkers: list[Checker] = []
-    for one in (*conclaves, *(peer for peer in PEERS if not chosen.peer or peer.name in chosen.peer)):
-        if one.missing():
-            print(f"{one.name} is left out: {one.missing()} is not installed", file=sys.stderr)
+    for checker in (*conclaves, *(peer for peer in PEERS if not args.peer or peer.name in args.peer)):
+        if checker.missing():
+            print(f"{checker.name} is left out: {checker.missing()} is not installed", file=sys.stderr)
         else:
-            checkers.append(one)
-    lines = [line for line in LINES if chosen.only in line.name and (not chosen.guard or line.name in RECORDED)]
+            checkers.append(checker)
+    lines = [line for line in LINES if args.only in line.name and (not args.guard or line.name in RECORDED)]
     try:
-        for one in (one for one in conclaves if one in checkers):
-            one.ask(WARM_UP)
-        print(f"{page.machine()}. {'; '.join(dict.fromkeys(one.version() for one in checkers))}.\n")
-        print(page.head("model", *(one.name for one in checkers)), flush=True)
+        for conclave in (conclave for conclave in conclaves if conclave in checkers):
+            conclave.ask(WARM_UP)
+        print(f"{page.machine()}. {'; '.join(dict.fromkeys(checker.version() for checker in checkers))}.\n")
+        print(page.head("model", *(checker.name for checker in checkers)), flush=True)
         results = []
         for line in lines:
-            results.append(_measure(line, checkers, chosen.repeat))
-            print(page.row(line.name, *(_times(one.name, results[-1]) for one in checkers)), flush=True)
+            results.append(_measure(line, checkers, args.repeat))
+            print(page.row(line.name, *(_times(checker.name, results[-1]) for checker in checkers)), flush=True)
     except Failed as failure:
         print(failure, file=sys.stderr)
         return 1
     print("\n" + page.head("model", "states", "transitions", "states, SPIN reduced", "memory, Conclave", "SPIN"))
-    for line, found in zip(lines, results, strict=True):
-        reduced = page.count(found["SPIN reduced"].states) if "SPIN reduced" in found else "–"
-        memory = [page.megabytes(found[name].memory) if name in found else "–" for name in ("Conclave", "SPIN")]
+    for line, result in zip(lines, results, strict=True):
+        reduced = page.count(result["SPIN reduced"].states) if "SPIN reduced" in result else "–"
+        memory = [page.megabytes(result[name].memory) if name in result else "–" for name in ("Conclave", "SPIN")]
         print(page.row(line.name, page.count(line.states), page.count(line.transitions), reduced, *memory))
-    return 1 if chosen.guard and any(map(_is_slow, lines, results)) else 0
+    return 1 if args.guard and any(map(_is_slow, lines, results)) else 0
 
 
 def _arguments() -> argparse.Namespace:
@@ -75,48 +75,48 @@ def _arguments() -> argparse.Namespace:
     parser.add_argument(
         "--guard", action="store_true", help="two models; fail if Conclave is half as fast beside SPIN as recorded"
     )
-    chosen = parser.parse_args()
-    if chosen.repeat < 1:
+    args = parser.parse_args()
+    if args.repeat < 1:
         parser.error("--repeat must be at least 1")
-    if not any(chosen.only in line.name for line in LINES):
-        parser.error(f"--only {chosen.only}: the models are {'; '.join(line.name for line in LINES)}")
-    return chosen
+    if not any(args.only in line.name for line in LINES):
+        parser.error(f"--only {args.only}: the models are {'; '.join(line.name for line in LINES)}")
+    return args
 
 
 def _measure(line: Line, checkers: Sequence[Checker], rounds: int) -> Results:
-    runs: dict[str, list[Measured]] = {}
+    samples: dict[str, list[Measured]] = {}
     for _ in range(rounds):
-        for one in checkers:
-            if sum(run.seconds for run in runs.get(one.name, ())) < ENOUGH:
-                with tempfile.TemporaryDirectory() as where:
-                    if (found := one.check(line, Path(where))) is not None:
-                        runs.setdefault(one.name, []).append(found)
-    return {name: _median(own) for name, own in runs.items()}
+        for checker in checkers:
+            if sum(sample.seconds for sample in samples.get(checker.name, ())) < ENOUGH:
+                with tempfile.TemporaryDirectory() as directory:
+                    if (measured := checker.check(line, Path(directory))) is not None:
+                        samples.setdefault(checker.name, []).append(measured)
+    return {name: _median(values) for name, values in samples.items()}
 
 
-def _median(runs: Sequence[Measured]) -> Measured:
-    seconds, busy = median(run.seconds for run in runs), median(run.busy for run in runs)
-    return Measured(runs[0].states, seconds, busy, median_low(run.memory for run in runs))
+def _median(samples: Sequence[Measured]) -> Measured:
+    seconds, busy = median(sample.seconds for sample in samples), median(sample.busy for sample in samples)
+    return Measured(samples[0].states, seconds, busy, median_low(sample.memory for sample in samples))
 
 
-def _times(name: str, found: Results) -> str:
-    """Of Conclave both times; of a peer the time by the clock, and both as multiples of Conclave's."""
-    if name not in found:
+def _times(name: str, results: Results) -> str:
+    """Format wall-clock and processor time: in seconds for Conclave, and also as multiples of those for a peer."""
+    if name not in results:
         return "–"
-    own, one = found["Conclave"], found[name]
-    if one is own:
-        return f"{page.seconds(own.seconds)} ({page.seconds(own.busy)})"
-    ratios = page.rounded(one.seconds / own.seconds), page.rounded(one.busy / own.busy)
-    return f"{page.seconds(one.seconds)}, {ratios[0]}x ({ratios[1]}x)"
+    baseline, measured = results["Conclave"], results[name]
+    if measured is baseline:
+        return f"{page.seconds(baseline.seconds)} ({page.seconds(baseline.busy)})"
+    ratios = page.rounded(measured.seconds / baseline.seconds), page.rounded(measured.busy / baseline.busy)
+    return f"{page.seconds(measured.seconds)}, {ratios[0]}x ({ratios[1]}x)"
 
 
-def _is_slow(line: Line, found: Results) -> bool:
-    if "SPIN" not in found:
+def _is_slow(line: Line, results: Results) -> bool:
+    if "SPIN" not in results:
         return False
     if os.getloadavg()[0] > 1.5 * (os.cpu_count() or 1):
         print("the machine is too busy to tell how fast this is", file=sys.stderr)
         return False
-    ratio, recorded = found["SPIN"].busy / found["Conclave"].busy, RECORDED[line.name]
+    ratio, recorded = results["SPIN"].busy / results["Conclave"].busy, RECORDED[line.name]
     if ratio < recorded / 2:
         print(f"{line.name}: SPIN takes {ratio:.1f} times as long, not {recorded} as recorded", file=sys.stderr)
     return ratio < recorded / 2

@@ -14,26 +14,26 @@ LINES = [
     ("Ring", ["ring"], ["n=3", "crashes=1", "restarts=1"]),
     ("ChangRoberts", ["chang-roberts", FALLING], ["n=11"]),
 ]
-"""The class in ``examples/classics.py``, the model that does the same, and the parameters of both."""
+"""Each entry is a class in ``examples/classics.py``, the equivalent model, and the parameters of both."""
 
 
 def main() -> int:
-    """Print the table; 1 if any counts differ."""
+    """Print the table. Return 1 if any counts differ."""
     parser = argparse.ArgumentParser(prog="python -m benchmarks.actors", description=__doc__)
     parser.add_argument("--only", default="", help="actors whose names contain this")
     only = parser.parse_args().only
     print(page.head("actor", "states", "the model: processor time, memory", "the actor: time", "memory"))
     for name, model, parameters in (line for line in LINES if only in line[0]):
-        (found, shipped), (same, actor) = (
-            Conclave(threads=1).ask([*words, *parameters, "--engine", "explorer"])
-            for words in (model, [f"examples/classics.py:{name}"])
+        (expected, shipped), (actual, actor) = (
+            Conclave(threads=1).ask([*target, *parameters, "--engine", "explorer"])
+            for target in (model, [f"examples/classics.py:{name}"])
         )
-        if (found["states"], found["transitions"]) != (same["states"], same["transitions"]):
+        if (expected["states"], expected["transitions"]) != (actual["states"], actual["transitions"]):
             print(f"{name}: the actor has other numbers of states or transitions than the model", file=sys.stderr)
             return 1
         costs = f"{page.seconds(shipped.busy)}, {page.megabytes(shipped.memory)}"
         ratios = (f"{page.rounded(ratio)}x" for ratio in (actor.busy / shipped.busy, actor.memory / shipped.memory))
-        print(page.row(f"`{name} {' '.join(parameters)}`", page.count(found["states"]), costs, *ratios), flush=True)
+        print(page.row(f"`{name} {' '.join(parameters)}`", page.count(expected["states"]), costs, *ratios), flush=True)
     return 0
 
 

@@ -1,27 +1,25 @@
-"""The Bully algorithm, as textbooks tell it.
+"""The Bully algorithm, in its textbook form.
 
-Sources: H. Garcia-Molina, *Elections in a distributed computing system*, IEEE Trans. Computers C-31(1), 1982, in the
-simplified form of A. Tanenbaum and M. van Steen, *Distributed Systems*, and G. Coulouris et al., *Distributed Systems:
-Concepts and Design*. Garcia-Molina's own form is another model, ``garcia_molina.py``: it halts the others first.
+Sources: H. Garcia-Molina, *Elections in a distributed computing system*, IEEE Trans. Computers C-31(1), 1982, as
+simplified in A. Tanenbaum and M. van Steen, *Distributed Systems*, and G. Coulouris et al., *Distributed Systems:
+Concepts and Design*. ``garcia_molina.py`` has the original form, which halts the other nodes first.
 
-Every node knows all others, and the highest live number is to lead. Who finds the leader gone sends ELECTION to all
-higher nodes. A higher node ANSWERs and holds an election of its own. Who hears no ANSWER in time leads, and sends
-COORDINATOR to all lower nodes. Who hears an ANSWER but then no COORDINATOR in time starts again. A node that comes
-back starts an election; the highest of all need not ask anybody and leads at once.
+Every node knows all others, and the highest live node should lead. A node that finds the leader down sends ELECTION to
+all higher nodes, which ANSWER and hold their own elections. Without an ANSWER in time, the node leads and sends
+COORDINATOR to all lower nodes. With an ANSWER but no COORDINATOR in time, it starts over. A node that restarts holds an
+election; the highest node leads at once.
 
-What it assumes is *synchrony*: messages are not lost and arrive within a known time, so that a time-out is never
-wrong. Models have no clocks; here a time-out may go off only when what it waits for cannot come any more. A wrong
-suspicion makes one go off too early; who asks anew, or hears from the other node, has hope again.
+The algorithm assumes *synchrony*: every message arrives within a known time, so timeouts are never wrong. The model has
+no clocks: a timeout may expire only when the awaited message can no longer arrive. A wrong suspicion makes it expire
+early, and lasts until the node sends a new request or hears from the suspect.
 
-What it claims, and which assumption each claim needs:
+Properties, and the assumptions they need:
 
-* Never two live leaders, and nobody leads below a live node. Needs time-outs that are never wrong (a wrong suspicion
-  or a lost ELECTION makes a second leader), and nodes that stay down: one that comes back leads before the old leader
-  hears of it.
-* In the end all agree on one live leader. Needs nodes that stay down too: the COORDINATOR of a leader that was
-  replaced may arrive after that of its successor, and nobody tells who believed it. A lost message or a wrong
-  suspicion spoils it as well.
-* Neither order nor duplicates matter as long as nodes stay down.
+* There are never two live leaders, and no leader is below a live node. Needs accurate timeouts (a wrong suspicion or a
+  lost ELECTION yields a second leader) and crash-stop nodes: a restarted node leads before the old leader knows.
+* Eventually all nodes agree on a live leader. Also needs crash-stop nodes: the COORDINATOR of a replaced leader may
+  arrive after its successor's, and is never corrected. A lost message or a wrong suspicion violates it too.
+* With crash-stop nodes, reordering and duplication are harmless.
 """
 
 from __future__ import annotations
@@ -35,28 +33,28 @@ from conclave.specs.proofs import ProofIn
 
 
 class Beginning(Enum):
-    """What the nodes know at first."""
+    """The initial knowledge of the nodes."""
 
     NOBODY = 0
-    """Nobody leads, and every node may find that out."""
+    """There is no leader, and any node may notice that."""
     LEADER = 1
     """The highest node leads, and all know it."""
     FAILED_LEADER = 2
-    """The highest node led, as all know, and has just gone down for good."""
+    """All nodes follow the highest node, which has just crashed permanently."""
 
 
 class Phase(Enum):
-    """Where a node is in an election."""
+    """The progress of a node in an election."""
 
     IDLE = 0
     ASKING = 1
-    """It sent ELECTION and waits for an ANSWER."""
+    """The node has sent ELECTION and waits for an ANSWER."""
     WAITING = 2
-    """It heard an ANSWER and waits for COORDINATOR."""
+    """The node has received an ANSWER and waits for COORDINATOR."""
 
 
 class Kind(Enum):
-    """Messages carry nothing but their kind: who sent them is known."""
+    """The message type. Messages have no payload, since the receiver knows the sender."""
 
     ELECTION = 0
     ANSWER = 1
@@ -64,7 +62,7 @@ class Kind(Enum):
 
 
 def piles_up(m: Election) -> bool:
-    """Whether links may fail so that there are elections without end."""
+    """Return whether link faults can cause infinitely many elections."""
     return m.partitions == UNLIMITED or m.broken_links != 0 or m.cut_links != 0
 
 
@@ -96,32 +94,33 @@ class Bully(Election):
     )
 
     def faults(self) -> tuple[int, ...]:
-        """The bounds on all that may go wrong in a run."""
+        """Return the bounds on each kind of fault."""
         return (self.crashes, self.restarts, self.wrong_suspicions, self.losses, self.duplicates)
 
     def room(self) -> int:
-        """How many messages one link holds.
+        """Return the capacity of a link.
 
-        Every ELECTION makes its receiver start, so that starts double from node to node: the highest starts, and sends
-        COORDINATOR to the lowest, up to 2 ** (n - 1) times. Crashes may double that, and each other fault adds as much.
-        Among these are ANSWERs to elections that the receiver held in between. The sum is not a proof: that links never
-        hold more was found by exhaustive search (n=4 with any crashes needs all of the 18). A full link is a model
-        error, never a wrong verdict.
+        Every ELECTION makes its receiver start an election, so the count doubles from node to node: the highest node
+        sends COORDINATOR to the lowest up to 2 ** (n - 1) times. Crashes may double that, and each other fault adds as
+        much. The link also holds ANSWERs to the receiver's own elections. The bound is not proved, but was confirmed by
+        exhaustive search (n=4 with any crashes needs all 18 slots). A full link is a model error, never a wrong
+        verdict.
         """
-        others = sum(max(bound, 0) for bound in (self.restarts, self.wrong_suspicions, self.losses, self.duplicates))
+        other_faults = sum(
+            max(bound, 0) for bound in (self.restarts, self.wrong_suspicions, self.losses, self.duplicates)
+        )
         cuts = sum(max(bound, 0) for bound in (self.partitions, self.broken_links))
-        starts = 1 + min(max(self.crashes, 0), 1) + others + cuts
+        starts = 1 + min(max(self.crashes, 0), 1) + other_faults + cuts
         for _ in range(1, self.n):
             starts = 2 * starts
         return starts + max(1, self.n - 2)
 
     def check_parameters(self) -> None:
-        """Initiators must be nodes."""
         for i in self.initiators:
             if not 0 <= i < self.n:
                 raise UsageError(f"initiators: there is no node {i} (nodes are numbered from 0 to {self.n - 1})")
 
-    # What a node does by itself.
+    # Rules.
 
     @rule(i=Election.Node)
     def notice(self, i: int) -> None:
@@ -161,14 +160,13 @@ class Bully(Election):
             self.phase[i] = Phase.IDLE
             self.leader[i] = sender
 
-    # What a node does in the course of that.
+    # Helpers.
 
     def is_above(self, j: int, i: int) -> bool:
-        """Whether ``j`` is higher than ``i``."""
         return j > i
 
     def start(self, i: int) -> None:
-        """Hold an election: ask all higher nodes; the highest has none to ask."""
+        """Hold an election: send ELECTION to all higher nodes, or lead if there are none."""
         if not any(self.is_above(j, i) for j in self.Node):
             self.lead(i)
             return
@@ -180,7 +178,7 @@ class Bully(Election):
                 self.suspected[i][j] = False
 
     def lead(self, i: int) -> None:
-        """Take the lead and tell all lower nodes."""
+        """Become the leader and notify all lower nodes."""
         self.phase[i] = Phase.IDLE
         self.leader[i] = i
         for j in self.Node:
@@ -188,9 +186,9 @@ class Bully(Election):
                 self.tell(i, j, Kind.COORDINATOR)
 
     def tell(self, i: int, j: int, kind: Kind) -> None:
-        """Send a message. Where faults have no bound, messages pile up: there, wait until the link has room.
+        """Send a message. Unlimited faults make messages pile up, so the sender then waits for free capacity.
 
-        A node that is heard but does not hear holds elections without end: there, the model stops at a full link.
+        A node that can send but not receive holds elections forever. In that case a full link bounds the model.
         """
         if any(bound == UNLIMITED for bound in self.faults()):
             when(self.net.count(i, j) < self.room())
@@ -199,48 +197,46 @@ class Bully(Election):
         self.net.send(i, j, kind)
 
     def is_gone(self, i: int, j: int) -> bool:
-        """Whether ``i`` may find ``j`` down: all that ``j`` ever sent to ``i`` has arrived, or it is a mistake."""
+        """Return whether ``i`` may consider ``j`` down: wrongly, or after all messages from ``j`` have arrived."""
         return self.suspects(i, j) and (self.suspected[i][j] or self.net.count(j, i) == 0)
 
     def is_overdue(self, i: int, j: int) -> bool:
-        """Whether ``i`` may give up hope of an ANSWER from ``j``: none can come any more, or it is a mistake."""
+        """Return whether ``i`` may time out on an ANSWER from ``j``: wrongly, or because none can arrive."""
         return self.suspected[i][j] or not (
             any(kind == Kind.ELECTION for kind in self.net.between(i, j))
             or any(kind == Kind.ANSWER for kind in self.net.between(j, i))
         )
 
     def is_silent(self, i: int, j: int) -> bool:
-        """Whether ``i`` may give up hope of COORDINATOR from ``j``: none can come any more, or it is a mistake."""
+        """Return whether ``i`` may time out on COORDINATOR from ``j``: wrongly, or because none can arrive."""
         return self.suspected[i][j] or (
             self.phase[j] == Phase.IDLE
             and not any(kind == Kind.ELECTION for kind in self.net.between(i, j))
             and not any(kind == Kind.COORDINATOR for kind in self.net.between(j, i))
         )
 
-    # What a crash costs, and what a restart does.
+    # Crash and restart.
 
     def forget(self, i: int) -> None:
-        """A node that goes down keeps nothing."""
+        """Reset the node: all of its state is volatile."""
         self.phase[i] = Phase.IDLE
         self.leader[i] = None
 
     def wake(self, i: int) -> None:
-        """A node that comes back holds an election at once."""
+        """Hold an election immediately after a restart."""
         self.start(i)
 
-    # How it looks from outside.
+    # Interface to the election properties.
 
     def is_leader(self, i: int) -> bool:
-        """A node leads from the moment in which it sends COORDINATOR."""
         return self.leader[i] == i
 
     def leader_of(self, i: int) -> int | None:
-        """Who sent the last COORDINATOR; nobody while the node takes part in an election."""
+        """Return the sender of the last COORDINATOR, or None during an election."""
         return self.leader[i]
 
     def is_rightful(self, i: int) -> bool:
-        """No higher node is up."""
         return not any(self.is_above(j, i) and self.is_alive(j) for j in self.Node)
 
-    # Why every election ends if nothing fails, whatever n is: specs/proofs/bully.py
+    # Termination without faults, for every n: specs/proofs/bully.py
     __proof__ = ProofIn("bully", globals())

@@ -1,25 +1,24 @@
 """Chang and Roberts' election on a unidirectional ring.
 
-E. Chang, R. Roberts, *An improved algorithm for decentralized extrema-finding in circular configurations of
-processes*, CACM 22(5), 1979.
+E. Chang, R. Roberts, *An improved algorithm for decentralized extrema-finding in circular configurations of processes*,
+CACM 22(5), 1979.
 
-Every node has an identity of its own and can send to its successor only. Whoever notices that there is no leader sends
-its identity clockwise. A node passes on identities that are larger than its own, swallows smaller ones (and stands
-itself if it has not yet), and whoever gets its own identity back leads, because everybody else has let it pass. The
-paper ends there; with ``announcement`` the leader sends its identity round once more so that everybody knows.
+Every node has a unique identity and sends only to its successor. A node that notices that there is no leader sends its
+identity clockwise. Nodes forward larger identities and discard smaller ones (becoming candidates themselves if they
+have not taken part yet). A node that receives its own identity leads, because all others have forwarded it. The paper
+ends there; with ``announcement`` the leader sends its identity around again to inform the others.
 
-It assumes distinct identities, links that lose nothing, and nodes that do not crash. It does not assume order:
-messages may overtake each other. What becomes of its claims without these assumptions:
+The algorithm assumes distinct identities, no message loss and no crashes. Messages may be reordered. Without these
+assumptions:
 
-* *At most one leader, and that one has the largest identity of all nodes*: true in every environment, since an
-  identity comes home only past every other node, and the node with the largest lets no other pass.
-* *A leader is elected*: false as soon as one node crashes, because the ring is not mended: what the node should have
-  passed on vanishes, and who has taken part does not stand again. A message lost has the same effect, and a restart
-  need not help.
-* *Everybody knows the leader* (with ``announcement``): false after a crash or a loss as well; and who has believed in
-  a leader goes on believing in it when it is down.
+* *At most one leader, which has the largest identity*: always holds. An identity must pass every other node to return,
+  and the node with the largest identity forwards no other.
+* *A leader is elected*: violated by one crash or lost message. The ring is not repaired, and a participant never
+  becomes a candidate again. A restart may not help.
+* *All nodes know the leader* (with ``announcement``): also violated by a crash or a loss. Nodes keep following a leader
+  that is down.
 
-Messages, if nothing fails and all stand: between 2n - 1 and n(n + 1)/2, and n more for the announcement.
+Message complexity, without faults and if all nodes are candidates: 2n - 1 to n(n + 1)/2, plus n for the announcement.
 """
 
 from __future__ import annotations
@@ -33,7 +32,7 @@ from conclave.specs.proofs import ProofIn
 
 
 class Status(Enum):
-    """What a node knows of the election."""
+    """The role of a node in the election."""
 
     NONPARTICIPANT = 0
     PARTICIPANT = 1
@@ -41,7 +40,7 @@ class Status(Enum):
 
 
 def need_room(m: ChangRoberts, i: int) -> None:
-    """Endless restarts or duplicates fill any link: then the model stops where the link from ``i`` is full."""
+    """Bound the model at a full link from ``i``, if unlimited restarts or duplicates can fill any link."""
     is_never_full = m.order == ANY and m.losses == m.duplicates == UNLIMITED
     if not is_never_full and (m.restarts == UNLIMITED or m.duplicates == UNLIMITED):
         within(m.net.count(i, (i + 1) % m.n) < m.n + max(m.restarts, 0) + max(m.duplicates, 0))
@@ -54,8 +53,8 @@ class ChangRoberts(Identities, Election):
 
     status = Map(Election.Node, Status)
 
-    # A positive number is an identity that stands; -c announces that c is elected. An identity is on its way once for
-    # every time that its node has stood, which is once in each life of the node.
+    # A positive number is a candidate's identity; -c announces that c is elected. An identity is in transit at most
+    # once per candidacy, and a node is a candidate at most once between restarts.
     Candidate = Range(lambda m: -m.n if m.announcement else 1, Election.n + 1)
     net = Network(
         Election.Node,
@@ -85,13 +84,13 @@ class ChangRoberts(Identities, Election):
             self.take_part(i, self.identity[i])
 
     def take_part(self, i: int, candidate: int) -> None:
-        """Pass a candidate on, perhaps oneself."""
+        """Send a candidate's identity, possibly the node's own, to the successor."""
         self.status[i] = Status.PARTICIPANT
         need_room(self, i)
         self.net.send(i, (i + 1) % self.n, candidate)
 
     def win(self, i: int) -> None:
-        """The own identity has come home."""
+        """Become the leader: the node's own identity has returned."""
         self.status[i] = Status.LEADER
         if self.announcement:
             self.leader[i] = self.identity[i]
@@ -99,28 +98,25 @@ class ChangRoberts(Identities, Election):
             self.net.send(i, (i + 1) % self.n, -self.identity[i])
 
     def hear_of(self, i: int, elected: int) -> None:
-        """An announcement arrives; it ends where it began."""
+        """Record and forward an announcement, unless it has returned to the leader."""
         if elected != self.identity[i]:
             self.leader[i] = elected
             need_room(self, i)
             self.net.send(i, (i + 1) % self.n, -elected)
 
     def forget(self, i: int) -> None:
-        """A node that comes back knows its identity only."""
+        """Reset everything but the node's identity."""
         self.status[i] = Status.NONPARTICIPANT
         self.leader[i] = None
 
     def is_leader(self, i: int) -> bool:
-        """Whether the identity of ``i`` has come home."""
         return self.status[i] == Status.LEADER
 
     def leader_of(self, i: int) -> int | None:
-        """Oneself, or the node whose identity was announced."""
         return i if self.is_leader(i) else super().leader_of(i)
 
     def announces(self) -> bool:
-        """Only if asked to."""
         return self.announcement
 
-    # Why every election ends, whatever n is: specs/proofs/chang_roberts.py
+    # Termination for every n: specs/proofs/chang_roberts.py
     __proof__ = ProofIn("chang_roberts", globals())

@@ -1,26 +1,24 @@
-"""Election by flooding in a network of any shape: echo waves, of which larger ones extinguish smaller ones.
+"""Election in an arbitrary network by the echo algorithm with extinction.
 
-E. J. H. Chang, *Echo algorithms: depth parallel operations on general graphs*, IEEE Trans. Software Engineering 8(4),
-1982, for the wave; with extinction as in G. Tel, *Introduction to Distributed Algorithms*, 2000, section 7.3 (where the
-smallest identity wins).
+Sources: E. J. H. Chang, *Echo algorithms: depth parallel operations on general graphs*, IEEE Trans. Software
+Engineering 8(4), 1982, for the wave; G. Tel, *Introduction to Distributed Algorithms*, 2000, section 7.3, for
+extinction (there the smallest identity wins).
 
-Every node has an identity of its own and can send to its neighbors. Who has heard of no election yet starts a wave with
-its identity: it sends it to all neighbors. Whoever sees a wave for the first time notes from whom it came, its parent,
-and sends it to all others; when it has come from all neighbors, it goes back to the parent as an echo. A wave that has
-come back to its starter from everywhere has been everywhere. Nodes drop a wave for a larger one, and take no notice of
-smaller ones, so that only the wave of the largest comes back. Its starter leads, and floods the network once more to
-tell the others.
+Every node has a unique identity and sends to its neighbors. A node that has seen no wave starts one by sending its
+identity to all neighbors. On first seeing a wave, a node records the sender as its parent and forwards the wave to its
+other neighbors. Once the wave has arrived from all neighbors, the node echoes it to the parent. A wave that returns to
+its initiator on all links has visited every node. Nodes abandon a wave for a larger one and ignore smaller ones, so
+only the largest wave returns. Its initiator leads, and floods the network again to announce that.
 
-It assumes distinct identities, links in both directions that lose and double nothing, and nodes that do not crash. It
-does not need order. What becomes of its claims without these assumptions:
+The algorithm assumes distinct identities, bidirectional links without loss or duplication, and no crashes. Messages may
+be reordered. Without these assumptions:
 
-* *At most one leader, and that one has the largest identity of all that have started a wave*: false if a message
-  arrives twice, since the copy is taken for the echo of another neighbor, so that a wave comes back too early; and if a
-  node comes back, since it has forgotten the wave that it has seen.
-* *A leader is elected, and everybody knows it*: false as soon as one node crashes or one message is lost, because
-  neighbors wait for it for ever. Who believes in a leader goes on doing so when it is down.
+* *At most one leader, which has the largest identity of all initiators*: violated by a duplicate, which counts as
+  another neighbor's echo so that the wave returns too early, and by a restart, which forgets the wave.
+* *A leader is elected, and all nodes know it*: violated by one crash or lost message, because the neighbors wait
+  forever. Nodes keep following a leader that is down.
 
-Messages: two along each link for a wave that comes back, at most as many for every other one, and two for the news.
+Message complexity: two per link for a wave that returns, at most two for any other wave, and two for the announcement.
 """
 
 from __future__ import annotations
@@ -37,9 +35,9 @@ class Echo(Identities, Election):
     edges: tuple[int, ...] = Param((), "neighbors, pair by pair, such as 0,1,1,2 for a line; left out: a ring")
 
     wave = Map(Election.Node, Optional(Identities.Identity))  # the largest identity that the node has seen
-    parent = Map(Election.Node, Optional(Election.Node))  # from whom it came first
+    parent = Map(Election.Node, Optional(Election.Node))  # the neighbor that first sent this wave
     missing = Map(Election.Node, Range(Election.n))  # how many neighbors have not sent it yet
-    stood = Map(Election.Node, bool)  # whether it has ever started a wave: only for what is claimed
+    stood = Map(Election.Node, bool)  # history variable for the properties: the node has started a wave
 
     # A positive number is the wave of this identity; -c announces that c is elected.
     net = Network(
@@ -52,18 +50,20 @@ class Echo(Identities, Election):
     )
 
     def check_parameters(self) -> None:
-        """There must be a way from every node to every other one."""
+        """Check that ``edges`` describes a connected network."""
         super().check_parameters()
-        shown, pairs = ",".join(map(str, self.edges)), [self.edges[k : k + 2] for k in range(0, len(self.edges), 2)]
+        text, pairs = ",".join(map(str, self.edges)), [self.edges[k : k + 2] for k in range(0, len(self.edges), 2)]
         if any(len({i for i in pair if 0 <= i < self.n}) != 2 for pair in pairs):
             raise UsageError(
-                f"edges={shown}: give pairs of different nodes from 0 to {self.n - 1}, such as edges=0,1,1,2"
+                f"edges={text}: give pairs of different nodes from 0 to {self.n - 1}, such as edges=0,1,1,2"
             )
         if self.edges and not self.is_connected():
-            raise UsageError(f"edges={shown}: no way leads from node 0 to all others: add a pair")
+            raise UsageError(f"edges={text}: no way leads from node 0 to all others: add a pair")
 
     def are_linked(self, i: int, j: int) -> bool:
-        """Whether two nodes are neighbors. With ``links=any``, every network is looked at, not only the ring."""
+        """Return whether two nodes are neighbors. With ``links=any``, all topologies are explored, not only the
+        ring.
+        """
         if self.edges:
             return i != j and any(
                 self.edges[k] in (i, j) and self.edges[k + 1] in (i, j) for k in range(0, len(self.edges), 2)
@@ -105,7 +105,7 @@ class Echo(Identities, Election):
             self.echo(i, message)
 
     def join(self, i: int, parent: int | None, wave: int) -> None:
-        """Pass on a wave that is larger than all before it."""
+        """Adopt and forward a wave that is larger than all earlier ones."""
         self.wave[i] = wave
         self.parent[i] = parent
         self.missing[i] = sum(self.are_linked(i, j) for j in self.Node)
@@ -114,7 +114,7 @@ class Echo(Identities, Election):
                 self.net.send(i, j, wave)
 
     def echo(self, i: int, wave: int) -> None:
-        """A wave that has come from all neighbors goes back to where it came from first; there it has won."""
+        """Echo the wave to the parent once it has arrived from all neighbors. At the initiator, the wave has won."""
         parent = self.parent[i]
         if self.missing[i] == 0:
             if parent is None:
@@ -123,7 +123,7 @@ class Echo(Identities, Election):
                 self.net.send(i, parent, wave)
 
     def hear_of(self, i: int, elected: int) -> None:
-        """Who knew of no leader yet tells all neighbors."""
+        """Record the leader and notify all neighbors, unless a leader is already known."""
         if self.leader[i] is None:
             self.leader[i] = elected
             for j in self.Node:
@@ -131,16 +131,15 @@ class Echo(Identities, Election):
                     self.net.send(i, j, -elected)
 
     def forget(self, i: int) -> None:
-        """A node that comes back knows its identity only."""
+        """Reset everything but the node's identity."""
         self.wave[i] = None
         self.parent[i] = None
         self.missing[i] = 0
         self.leader[i] = None
 
     def is_leader(self, i: int) -> bool:
-        """Whether it is the identity of ``i`` that is elected."""
         return self.leader[i] == self.identity[i]
 
     def is_rightful(self, i: int) -> bool:
-        """The largest identity of those that have stood is to win."""
+        """Return whether ``i`` has the largest identity of all initiators."""
         return self.stood[i] and all(not self.stood[j] or self.identity[i] >= self.identity[j] for j in self.Node)

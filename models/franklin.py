@@ -3,21 +3,20 @@
 W. R. Franklin, *On an improved algorithm for decentralized extrema finding in circular configurations of processors*,
 CACM 25(5), 1982.
 
-Every node has an identity of its own and can send to both neighbors. At first all nodes are active. An active node
-sends its identity both ways, and waits for those of the next active nodes on both sides. If one of them is larger, it
-becomes passive, and only passes messages on from then on; otherwise it goes on to the next round. At least every other
-active node gives up in a round. Who gets its own identity back is the only one left: it leads, and tells the others.
+Every node has a unique identity and sends to both neighbors. All nodes start out active. An active node sends its
+identity both ways and waits for the identities of the nearest active node on each side. If either is larger, the node
+becomes passive and only forwards messages; otherwise it enters the next round. Each round eliminates at least half of
+the active nodes. A node that receives its own identity is the last one: it leads, and announces that.
 
-It assumes distinct identities, links that lose nothing, and nodes that do not crash. It does not need order, since a
-node shows the same identity in all rounds. What becomes of its claims without these assumptions:
+The algorithm assumes distinct identities, no message loss and no crashes. Messages may be reordered, since a node sends
+the same identity in all rounds. Without these assumptions:
 
-* *At most one leader, and that one has the largest identity*: true in every environment, since an identity comes home
-  only past every other node, and the node with the largest lets no other pass.
-* *A leader is elected, and everybody knows it*: false as soon as one node crashes or one message is lost, because
-  the next active nodes wait for ever. A restart need not help. Who believes in a leader goes on doing so when it is
-  down.
+* *At most one leader, which has the largest identity*: always holds. An identity must pass every other node to return,
+  and the node with the largest identity forwards no other.
+* *A leader is elected, and all nodes know it*: violated by one crash or lost message, because the nearest active nodes
+  wait forever. A restart may not help. Nodes keep following a leader that is down.
 
-Messages: 2n in each round, of which there are at most log2(n) + 1, rounded down, and n for the announcement.
+Message complexity: 2n in each of at most floor(log2(n)) + 1 rounds, plus n for the announcement.
 """
 
 from __future__ import annotations
@@ -29,7 +28,7 @@ from conclave.models.identities import BothWays
 
 
 class Status(Enum):
-    """What a node does."""
+    """The role of a node in the election."""
 
     IDLE = 0
     ACTIVE = 1
@@ -61,7 +60,7 @@ class Franklin(BothWays, Election):
         self.begin_round(i)
 
     def begin_round(self, i: int) -> None:
-        """Show the own identity to the next active nodes on both sides."""
+        """Send the node's identity to the nearest active node on each side."""
         self.net.send(i, (i + 1) % self.n, self.identity[i])
         self.net.send(i, (i - 1) % self.n, self.identity[i])
 
@@ -80,7 +79,7 @@ class Franklin(BothWays, Election):
             self.end_round(i, self.beaten[i] or message > self.identity[i])
 
     def end_round(self, i: int, beaten: bool) -> None:
-        """Identities from both sides are known."""
+        """Become passive or start the next round, after hearing from both sides."""
         self.heard[i] = None
         self.beaten[i] = False
         if beaten:
@@ -89,22 +88,21 @@ class Franklin(BothWays, Election):
             self.begin_round(i)
 
     def hear_of(self, i: int, sender: int, elected: int) -> None:
-        """Who knew of no leader yet tells the next node."""
+        """Record the leader and forward the announcement, unless a leader is already known."""
         if self.leader[i] is None:
             self.leader[i] = elected
             self.pass_on(i, sender, -elected)
 
     def pass_on(self, i: int, sender: int, message: int) -> None:
-        """Send a message to the other neighbor."""
+        """Forward a message to the neighbor opposite ``sender``."""
         self.net.send(i, (2 * i - sender) % self.n, message)
 
     def forget(self, i: int) -> None:
-        """A node that comes back knows its identity only."""
+        """Reset everything but the node's identity."""
         self.status[i] = Status.IDLE
         self.heard[i] = None
         self.beaten[i] = False
         self.leader[i] = None
 
     def is_leader(self, i: int) -> bool:
-        """Whether it is the identity of ``i`` that is elected."""
         return self.leader[i] == self.identity[i]

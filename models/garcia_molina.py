@@ -1,38 +1,36 @@
-"""Garcia-Molina's own Bully election, which halts everybody before anybody leads.
+"""Garcia-Molina's original Bully election, in which a candidate halts all other nodes before it leads.
 
-Source: H. Garcia-Molina, *Elections in a distributed computing system*, IEEE Trans. Computers C-31(1), 1982, sections
-on the environment with assumptions 8 and 9 (bounded delay, prompt answers), and its procedures Election, Halt,
-New_coordinator, Ready, Recovery, Check and Timeout. ``bully.py`` has the form that textbooks made of it.
+Source: H. Garcia-Molina, *Elections in a distributed computing system*, IEEE Trans. Computers C-31(1), 1982: the
+environment with assumptions 8 and 9 (bounded delay, prompt replies), and the procedures Election, Halt,
+New_coordinator, Ready, Recovery, Check and Timeout. ``bully.py`` has the textbook form.
 
-A node is down (or has just come up), in an election, in a reorganization, or normal. A candidate asks all higher nodes,
-one after the other, whether they are there, and gives way to the first that is. Otherwise it *halts* all lower nodes:
-each stops what it does, even an election of its own, and notes who halted it. When all of them that are up have
-answered, the candidate is coordinator, and tells those it halted *I am elected*; a node believes only who halted it
-last. Then it tells them that all is *ready*, and all are normal. If one of them does not answer, the candidate starts
-from the beginning. The coordinator checks from time to time that all are normal, and holds an election if not; the
-others hold one when they hear nothing from a coordinator.
+A node is down (or just restarted), in an election, in a reorganization, or normal. A candidate probes the higher nodes
+one by one, and yields to the first that replies. If none does, it *halts* all lower nodes: each stops its work,
+including its own election, and records who halted it. When all live ones have replied, the candidate is the coordinator
+and sends them *I am elected*; a node accepts that only from the node that halted it last. A final *ready* makes them
+normal. If one of them does not reply, the candidate starts over. The coordinator periodically checks that all nodes are
+normal, and holds an election if not. The others hold one when they hear from no coordinator.
 
-Calls of procedures at other nodes are two messages, a request and DONE, one call at a time, as in the source; a call to
-a node waits until an earlier one to the same node is over, so that no answer is taken for that to another call.
-Three things are simplified. Are_you_normal, and Are_you_there to one's own coordinator, are asked and answered in
-one step, and only where the answer would not be yes: any other changes nothing. For the same reason an election
-begins only where the next higher node is taken for dead. And variables that no step reads any more are reset. The task
-that Ready distributes is left out.
+A remote call is two messages, a request and DONE. As in the paper, a node makes one call at a time. A call also waits
+for any earlier call to the same node to finish, so that replies cannot be confused. The model simplifies three things:
 
-What it assumes: nothing gets lost, doubled or reordered, messages arrive within a known time, and nodes answer at once,
-so that time-outs are never wrong. Here one may go off only when neither request nor answer is on its way. A wrong
-suspicion makes one go off too early.
+* Are_you_normal, and Are_you_there to a node's own coordinator, are atomic and occur only if the reply is not yes,
+  which would change nothing. Likewise, an election begins only if the next higher node is suspected.
+* Dead variables are reset.
+* The task that Ready distributes is omitted.
 
-What it claims, and what fails without which assumption:
+The algorithm assumes no loss, duplication or reordering, bounded delay and immediate replies, so timeouts are never
+wrong. Here a timeout may expire only when neither request nor reply is in transit, or early on a wrong suspicion.
 
-* *Assertion 1*: two nodes in a reorganization or normal state agree on the coordinator, at any instant. In contrast to
-  the textbook form, it survives any number of crashes and restarts. It needs time-outs that are never wrong: a lost
-  message or a slow one makes two coordinators. Duplicates and reordering do no harm as long as no answer is taken
-  for that to another call; with answers mixed up, a restart is enough for two coordinators.
-* *Assertion 2*: without further failures, all live nodes become normal under one coordinator. Two coordinators, once
-  there are two, are never found out: they ask others only whether they are normal.
-* The coordinator is the highest live node, as long as nodes that went down stay down; one that comes back takes over
-  only after it has halted all.
+Properties, and the assumptions they need:
+
+* *Assertion 1*: any two nodes that are in a reorganization or normal agree on the coordinator. Unlike in the textbook
+  form, this survives any number of crashes and restarts. It needs accurate timeouts: a lost or slow message yields two
+  coordinators. Duplication and reordering are harmless unless replies are confused; then a restart yields two.
+* *Assertion 2*: without further failures, all live nodes become normal under one coordinator. Two coordinators never
+  detect each other, since they only check whether other nodes are normal.
+* The coordinator is the highest live node, if crashed nodes stay down. A restarted node takes over only after it has
+  halted all others.
 """
 
 from __future__ import annotations
@@ -44,26 +42,26 @@ from conclave.errors import UsageError
 
 
 class Beginning(Enum):
-    """What the nodes know at first."""
+    """The initial knowledge of the nodes."""
 
     NOBODY = 0
-    """All have just come up."""
+    """All nodes have just started."""
     LEADER = 1
-    """All are normal under the highest node."""
+    """All nodes are normal, and the highest one is the coordinator."""
 
 
 class State(Enum):
     """The state of a node, as in the source."""
 
     DOWN = 0
-    """Down, or up again and not part of anything yet."""
+    """Down, or restarted and not yet part of an election."""
     ELECTION = 1
     REORGANIZATION = 2
     NORMAL = 3
 
 
 class Stage(Enum):
-    """Where in the procedure Election a candidate is."""
+    """The progress of a candidate through the procedure Election."""
 
     ASKING = 0
     HALTING = 1
@@ -72,7 +70,7 @@ class Stage(Enum):
 
 
 class Kind(Enum):
-    """Calls, and the answer to any of them."""
+    """The remote calls, and DONE as the reply to any of them."""
 
     ARE_YOU_THERE = 0
     HALT = 1
@@ -95,8 +93,9 @@ class GarciaMolina(Election):
     )  # in a reorganization and in the normal state
     halter = Map(Election.Node, Optional(Election.Node))  # who halted the node last, while it is in an election
     stage = Map(Election.Node, Stage)
-    callee = Map(Election.Node, Optional(Election.Node))  # whom a candidate calls at the moment; none: no candidate
-    up = Map(Election.Node, Set(Election.Node))  # whom a candidate has halted
+    # the node that a candidate is calling; None for non-candidates
+    callee = Map(Election.Node, Optional(Election.Node))
+    up = Map(Election.Node, Set(Election.Node))  # the nodes that a candidate has halted
     net = Network(
         Election.Node,
         carries=Kind,
@@ -107,11 +106,11 @@ class GarciaMolina(Election):
     )
 
     def check_parameters(self) -> None:
-        """Duplicates are bounded, so that there is room for answers on every link."""
+        """Require bounded duplicates, so that every link has capacity for replies."""
         if self.duplicates == UNLIMITED:
             raise UsageError("duplicates=unlimited would fill the links with copies: give a number")
 
-    # When elections begin.
+    # Starting an election.
 
     @rule(i=Election.Node)
     def time_out(self, i: int) -> None:
@@ -127,22 +126,22 @@ class GarciaMolina(Election):
         self.begin(i)
 
     def is_abandoned(self, i: int) -> bool:
-        """Whether the coordinator is taken for dead, or is the node itself and gave way to a higher one."""
+        """Return whether ``i`` suspects its coordinator, or is the coordinator and has yielded to a higher node."""
         return any(
             self.coordinator[i] == j and (self.suspects(i, j) or (i == j and self.state[i] == State.REORGANIZATION))
             for j in self.Node
         )
 
     def begin(self, i: int) -> None:
-        """Hold an election, unless one is under way, or the next higher node would say that it is there."""
+        """Hold an election, unless one is in progress or the next higher node would reply."""
         when(self.callee[i] is None)
         when(self.asks_in_vain or all(not self.is_next(j, i) or self.suspects(i, j) for j in self.Node))
         self.ask(i, i)
 
-    # The procedure Election, call by call: each part goes on from the node that was called last.
+    # The procedure Election, call by call. Each stage continues from ``last``, the node that was called last.
 
     def ask(self, i: int, last: int) -> None:
-        """Ask the next higher node whether it is there; when all have been asked, halt the others."""
+        """Probe the next higher node. After the last one, start halting the lower nodes."""
         for j in self.Node:
             if self.is_next(j, last):
                 self.stage[i] = Stage.ASKING
@@ -154,7 +153,7 @@ class GarciaMolina(Election):
         self.halt(i, i)
 
     def halt(self, i: int, last: int) -> None:
-        """Halt the next lower node; when all have been halted, the node is elected and says so."""
+        """Halt the next lower node. After the last one, become the coordinator and announce that."""
         for j in self.Node:
             if self.is_next(last, j):
                 self.stage[i] = Stage.HALTING
@@ -166,7 +165,7 @@ class GarciaMolina(Election):
         self.announce(i, i)
 
     def announce(self, i: int, last: int) -> None:
-        """Tell the next node that was halted who is elected; when all know, tell them that all is ready."""
+        """Send NEW_COORDINATOR to the next halted node. After the last one, start sending READY."""
         for j in self.Node:
             if self.is_highest_halted(i, j, last):
                 self.stage[i] = Stage.ANNOUNCING
@@ -175,7 +174,7 @@ class GarciaMolina(Election):
         self.finish(i, i)
 
     def finish(self, i: int, last: int) -> None:
-        """Tell the next node that all is ready; when all know, the node is normal as well."""
+        """Send READY to the next halted node. After the last one, become normal."""
         for j in self.Node:
             if self.is_highest_halted(i, j, last):
                 self.stage[i] = Stage.FINISHING
@@ -185,15 +184,14 @@ class GarciaMolina(Election):
         self.stop(i)
 
     def stop(self, i: int) -> None:
-        """End an election that the node holds, whether done or not."""
+        """Finish or abort the node's own election."""
         self.stage[i] = Stage.ASKING
         self.callee[i] = None
         self.up[i].clear()
 
-    # Who is higher.
+    # The order of nodes.
 
     def is_above(self, j: int, i: int) -> bool:
-        """Whether ``j`` is higher than ``i``."""
         return j > i
 
     def is_next(self, j: int, i: int) -> bool:
@@ -217,13 +215,13 @@ class GarciaMolina(Election):
         self.net.send(i, j, request)
 
     def is_calling(self, i: int, j: int) -> bool:
-        """Whether a request from ``i`` to ``j`` or the answer is on its way."""
+        """Return whether a request from ``i`` to ``j``, or its reply, is in transit."""
         return any(kind != Kind.DONE for kind in self.net.between(i, j)) or any(
             kind == Kind.DONE for kind in self.net.between(j, i)
         )
 
     def is_answer(self, i: int, j: int) -> bool:
-        """Whether DONE from ``j`` is the answer to the last call: nothing else of that call is on its way any more."""
+        """Return whether DONE from ``j`` replies to the last call: no other message of that call is in transit."""
         return not self.is_calling(i, j)
 
     @rule(i=Election.Node, j=Election.Node)
@@ -256,7 +254,7 @@ class GarciaMolina(Election):
         self.net.send(i, sender, Kind.DONE)
 
     def on_answer(self, i: int, j: int) -> None:
-        """A higher node is there: give way. A lower one has done as it was told: go on."""
+        """Yield if a higher node replied. If a lower node replied, continue the current stage."""
         if self.stage[i] == Stage.ASKING:
             self.stop(i)
         elif self.stage[i] == Stage.HALTING:
@@ -268,34 +266,32 @@ class GarciaMolina(Election):
             self.finish(i, j)
 
     def on_halt(self, i: int, sender: int) -> None:
-        """Stop everything."""
         self.stop(i)
         self.state[i] = State.ELECTION
         self.halter[i] = sender
         self.coordinator[i] = None
 
     def on_new_coordinator(self, i: int, sender: int) -> None:
-        """Believe who halted the node last."""
+        """Accept the sender as coordinator if it halted this node last."""
         if self.state[i] == State.ELECTION and self.halter[i] == sender:
             self.state[i] = State.REORGANIZATION
             self.halter[i] = None
             self.coordinator[i] = sender
 
     def on_ready(self, i: int, sender: int) -> None:
-        """The reorganization is over."""
         if self.state[i] == State.REORGANIZATION and self.coordinator[i] == sender:
             self.state[i] = State.NORMAL
 
-    # What a crash costs.
+    # Crash and restart.
 
     def forget(self, i: int) -> None:
-        """A node that goes down keeps nothing; when it comes back, ``time_out`` is its Recovery."""
+        """Reset the node: all of its state is volatile. After a restart, ``time_out`` acts as the paper's Recovery."""
         self.stop(i)
         self.state[i] = State.DOWN
         self.halter[i] = None
         self.coordinator[i] = None
 
-    # How it looks from outside.
+    # Properties, and the interface to the election properties.
 
     @invariant
     def assertion_1(self) -> bool:
@@ -308,13 +304,10 @@ class GarciaMolina(Election):
         )
 
     def is_leader(self, i: int) -> bool:
-        """A node leads from the moment in which it has halted all others."""
         return self.coordinator[i] == i
 
     def leader_of(self, i: int) -> int | None:
-        """The coordinator, in a reorganization and in the normal state."""
         return self.coordinator[i]
 
     def is_rightful(self, i: int) -> bool:
-        """No higher node is up."""
         return not any(self.is_above(j, i) and self.is_alive(j) for j in self.Node)

@@ -3,22 +3,22 @@
 D. S. Hirschberg, J. B. Sinclair, *Decentralized extrema-finding in circular configurations of processors*, CACM 23(11),
 1980.
 
-Every node has an identity of its own and can send to both neighbors. A candidate asks the nodes within one step on both
-sides whether its identity is the largest there, then those within two steps, four steps, and so on. Its probe is passed
-on by nodes with smaller identities, which thereby know that they have lost, and is answered at the end of its reach, or
-by the first node that is larger. Only who gets a YES from both sides looks farther. Whoever meets its own probe has the
-largest identity of all. The paper ends there; here the leader tells the others.
+Every node has a unique identity and sends to both neighbors. A candidate probes whether its identity is the largest
+within one hop on both sides, then within two, four, and so on. Nodes with smaller identities forward the probe and
+learn that they have lost. The last node in range, or the first larger node, replies. A candidate doubles its range only
+after a YES from both sides. A node that receives its own probe has the largest identity. The paper ends there; here the
+leader also announces itself.
 
-It assumes distinct identities, links that lose nothing, and nodes that do not crash. It does not need order. What
-becomes of its claims without these assumptions:
+The algorithm assumes distinct identities, no message loss and no crashes. Messages may be reordered. Without these
+assumptions:
 
-* *At most one leader, and that one has the largest identity*: true in every environment, since a probe comes home only
-  past every other node, and the node with the largest identity lets no other pass.
-* *A leader is elected, and everybody knows it*: false as soon as one node crashes or one message is lost, because
-  nobody asks again. A restart need not help. Who believes in a leader goes on doing so when it is down.
+* *At most one leader, which has the largest identity*: always holds. A probe must pass every other node to return, and
+  the node with the largest identity forwards no other.
+* *A leader is elected, and all nodes know it*: violated by one crash or lost message, because nothing is retransmitted.
+  A restart may not help. Nodes keep following a leader that is down.
 
-Messages: at most 8n + 8n log2(n) by the paper, without the announcement, which takes n. The most that there are in fact
-depend on who stands when: most if smaller identities stand first, so that none is stopped by a larger one too early.
+Message complexity: at most 8n + 8n log2(n) by the paper, plus n for the announcement. The actual count depends on the
+order of candidacies. It is highest if smaller identities start first, so that none is stopped early by a larger one.
 """
 
 from __future__ import annotations
@@ -31,7 +31,7 @@ from conclave.specs.proofs import ProofIn
 
 
 class Status(Enum):
-    """What a node knows of its chances."""
+    """The role of a node in the election."""
 
     IDLE = 0
     CANDIDATE = 1
@@ -39,7 +39,7 @@ class Status(Enum):
 
 
 class Kind(Enum):
-    """Messages that look around, the answers to them, and the news."""
+    """The message type: a probe, a reply to a probe, or the announcement."""
 
     PROBE = 0
     YES = 1
@@ -51,10 +51,10 @@ class HirschbergSinclair(BothWays, Election):
     """A node with the largest identity within 1, 2, 4... hops on both sides probes twice as far."""
 
     Reach = Range(1, Election.n + 1)
-    Message = Record(kind=Kind, identity=BothWays.Identity, steps=Reach)  # steps: that a probe may go still, else 1
+    Message = Record(kind=Kind, identity=BothWays.Identity, steps=Reach)  # steps: hops left for a probe, else 1
 
     status = Map(Election.Node, Status)
-    reach = Map(Election.Node, Reach)  # how far a candidate looks
+    reach = Map(Election.Node, Reach)  # the range of a candidate's probes
     answered = Map(Election.Node, bool)  # whether it has a YES from one side
     net = Network(
         Election.Node,
@@ -73,7 +73,7 @@ class HirschbergSinclair(BothWays, Election):
         self.look(i, 1)
 
     def look(self, i: int, reach: int) -> None:
-        """Ask so many nodes on each side."""
+        """Probe ``reach`` nodes on each side."""
         self.reach[i] = reach
         self.answered[i] = False
         probe = self.Message(kind=Kind.PROBE, identity=self.identity[i], steps=reach)
@@ -93,7 +93,7 @@ class HirschbergSinclair(BothWays, Election):
             self.on_answer(i, message.kind)
 
     def on_probe(self, i: int, sender: int, probe: Record) -> None:
-        """The own probe has come round; a smaller identity is told so; a larger one beats the node."""
+        """Win on the node's own probe, reject a smaller identity, and lose to a larger one."""
         if probe.identity == self.identity[i]:
             self.hear_of(i, sender, probe.identity)
         elif probe.identity < self.identity[i]:
@@ -106,7 +106,7 @@ class HirschbergSinclair(BothWays, Election):
                 self.net.send(i, sender, self.Message(kind=Kind.YES, identity=probe.identity, steps=1))
 
     def on_answer(self, i: int, kind: Kind) -> None:
-        """A candidate with a YES from both sides looks twice as far, all the way round at most."""
+        """Lose on NO. After YES from both sides, double the range, up to the whole ring."""
         if kind == Kind.NO:
             self.lose(i)
         elif self.answered[i]:
@@ -115,30 +115,28 @@ class HirschbergSinclair(BothWays, Election):
             self.answered[i] = True
 
     def lose(self, i: int) -> None:
-        """There is a larger identity."""
         self.status[i] = Status.LOST
         self.reach[i] = 1
         self.answered[i] = False
 
     def hear_of(self, i: int, sender: int, elected: int) -> None:
-        """Who knew of no leader yet tells the next node."""
+        """Record the leader and forward the announcement, unless a leader is already known."""
         if self.leader[i] is None:
             self.leader[i] = elected
             self.pass_on(i, sender, self.Message(kind=Kind.ELECTED, identity=elected, steps=1))
 
     def pass_on(self, i: int, sender: int, message: Record) -> None:
-        """Send a message to the other neighbor."""
+        """Forward a message to the neighbor opposite ``sender``."""
         self.net.send(i, (2 * i - sender) % self.n, message)
 
     def forget(self, i: int) -> None:
-        """A node that comes back knows its identity only."""
+        """Reset everything but the node's identity."""
         self.lose(i)
         self.status[i] = Status.IDLE
         self.leader[i] = None
 
     def is_leader(self, i: int) -> bool:
-        """Whether it is the identity of ``i`` that is elected."""
         return self.leader[i] == self.identity[i]
 
-    # Why there is one leader, whatever n is: specs/proofs/hirschberg_sinclair.py
+    # Uniqueness for every n: specs/proofs/hirschberg_sinclair.py
     __proof__ = ProofIn("hirschberg_sinclair", globals())

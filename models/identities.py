@@ -1,4 +1,4 @@
-"""Nodes with identities, of which the largest is to lead: what elections on a ring have in common."""
+"""Mixins for ring elections in which the node with the largest identity should lead."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from conclave.errors import UsageError
 class Identities(Model):
     """Every node has an identity of its own, from 1 to n, and may know that of the leader. Part of an ``Election``."""
 
-    if TYPE_CHECKING:  # the election that it is a part of has these
+    if TYPE_CHECKING:  # provided by the Election that this class is mixed into
         n = Election.n
         Node = Election.Node
 
@@ -28,32 +28,31 @@ class Identities(Model):
             return
         example = ",".join(str(c) for c in range(1, n + 1))
         remedy = f"give each of 1 to {n} once, such as identities={example}, or leave them out for every order"
-        shown = ",".join(str(c) for c in given)
+        text = ",".join(str(c) for c in given)
         if len(given) != n:
-            raise UsageError(f"identities={shown} names {len(given)} nodes, but n={n}: {remedy}")
+            raise UsageError(f"identities={text} names {len(given)} nodes, but n={n}: {remedy}")
         for c in given:
             if not isinstance(c, int) or isinstance(c, bool) or not 1 <= c <= n:
-                raise UsageError(f"identities={shown}: {c} is not between 1 and {n}: {remedy}")
+                raise UsageError(f"identities={text}: {c} is not between 1 and {n}: {remedy}")
             if given.count(c) > 1:
-                raise UsageError(f"identities={shown}: {c} stands there {given.count(c)} times: {remedy}")
+                raise UsageError(f"identities={text}: {c} stands there {given.count(c)} times: {remedy}")
 
     def leader_of(self, i: int) -> int | None:
-        """The node whose identity was announced."""
+        """Return the node whose identity was announced."""
         for j in self.Node:
             if self.leader[i] == self.identity[j]:
                 return j
         return None
 
     def is_rightful(self, i: int) -> bool:
-        """The largest identity of all nodes is to win, also of those that are down."""
+        """Return whether ``i`` has the largest identity of all nodes, including those that are down."""
         return all(self.identity[i] >= self.identity[j] for j in self.Node)
 
 
 class BothWays(Identities):
-    """The same on a ring whose nodes can send to both neighbors."""
+    """``Identities`` on a bidirectional ring."""
 
     def check_parameters(self) -> None:
-        """Every node has two neighbors."""
         super().check_parameters()
         if self.n < 3:
             raise UsageError(f"with n={self.n} the nodes have no two neighbors each: give at least n=3")

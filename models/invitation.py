@@ -1,30 +1,28 @@
-"""Garcia-Molina's Invitation algorithm: groups of nodes invite each other, until there is one.
+"""Garcia-Molina's Invitation algorithm: groups of nodes invite each other until one group remains.
 
 Source: H. Garcia-Molina, *Elections in a distributed computing system*, IEEE Trans. Computers C-31(1), 1982: the
-election for environments in which messages may be slow or lost, with its procedures Check, Timeout, Merge, Ready,
-Invitation, Accept and Recovery. ``garcia_molina.py`` has its sister, for time-outs that are never wrong.
+election for slow or lossy networks, with the procedures Check, Timeout, Merge, Ready, Invitation, Accept and Recovery.
+``garcia_molina.py`` has the paper's other election, for accurate timeouts.
 
-Where nobody can know who is up, there cannot be one coordinator at any instant. So each node belongs to a group, and
-each group has a coordinator. At first every node is a group of its own. A coordinator looks for others from time to
-time. It invites them, and its own members, to a new group; they pass the invitation on to their members, and accept.
-When it has waited for the answers, it tells all who have accepted that the group is ready. A member that finds that its
-coordinator is gone, or does not count it in, is a group of its own again. So is a coordinator that does not reach a
-member.
+Without reliable failure detection, a single coordinator cannot be guaranteed at every instant. Instead, each node
+belongs to a group with its own coordinator, and starts as a group of one. A coordinator periodically looks for other
+coordinators and invites them, and its own members, to a new group. They forward the invitation to their members, and
+accept. After waiting for replies, the coordinator sends READY to all that accepted. A member whose coordinator is down
+or does not list it forms a group of one again, as does a coordinator that cannot reach a member.
 
-Questions, which change nothing, are asked and answered in one step. The task that Ready distributes is left out.
-Coordinators wait until no answer can come any more; a wrong suspicion makes that too early.
+Read-only queries are atomic, and the task that Ready distributes is omitted. A coordinator waits until no reply can
+arrive; a wrong suspicion ends the wait early.
 
-What it claims, and what it needs for that:
+Properties, and the assumptions they need:
 
-* *Assertion 3*: all nodes of a group agree on the coordinator. The number of a group names it, so that this cannot
-  fail; ``uniqueness`` asks for one leader in each group. There may be several groups at a time, and there are while the
-  network is split. Beyond the source, a coordinator counts in whoever is normal in its group.
-* *Assertion 4*: without further failures, all nodes that reach each other end up in one group. That needs time: a
-  coordinator has to wait long enough for higher ones to go first. Otherwise, ``patient=false``, they invite each other
-  for ever, each too busy to accept.
-* Even then it should never be too late for one group. But the source lets a node accept a late invitation to a group
-  that it has founded itself. It then waits for ever for itself to say that the group is ready, and nobody can invite
-  it any more. That takes a wrong time-out, or a crash and a restart. ``declines_own=true`` mends it.
+* *Assertion 3*: all nodes of a group agree on the coordinator. This is trivial, since the group's identifier names it;
+  ``uniqueness`` requires one leader per group. Several groups may coexist, and do during a partition. Beyond the paper,
+  a coordinator lists every node that is normal in its group.
+* *Assertion 4*: without further failures, all mutually reachable nodes end up in one group. A coordinator must wait
+  long enough for higher ones to go first. With ``patient=false`` they invite each other forever, too busy to accept.
+* Even then, a single group should remain reachable. But the paper lets a node accept a late invitation to a group that
+  it founded itself. The node then waits forever for its own READY, and accepts no more invitations. This takes a wrong
+  timeout, or a crash and a restart. ``declines_own=true`` fixes it.
 """
 
 from __future__ import annotations
@@ -64,7 +62,7 @@ class State(Enum):
 
 
 class Kind(Enum):
-    """Calls to other nodes."""
+    """The remote calls."""
 
     INVITATION = 0
     ACCEPT = 1
@@ -77,8 +75,8 @@ class Invitation(Election):
     patient = Param(True, "whether a coordinator waits long enough for higher ones to go first")
     declines_own = Param(False, "whether nodes decline invitations to their own group, which the source does not say")
 
-    # A group is known by its coordinator and a number. The source counts up for ever; since numbers are only compared
-    # with each other, one that nobody else knows any more is as good as a new one.
+    # A group is identified by its coordinator and a number. The paper's numbers grow forever. Since they are only
+    # compared with each other, the model reuses numbers that no longer occur in the state.
     Number = Range(Election.n + 1)
     Message = Record(kind=Kind, coordinator=Election.Node, number=Number)
 
@@ -96,11 +94,11 @@ class Invitation(Election):
     )
 
     def check_parameters(self) -> None:
-        """Messages of former lives must not pile up."""
+        """Reject parameters under which stale messages pile up."""
         if self.duplicates == UNLIMITED or (self.restarts == UNLIMITED and self.n > 2):
             raise UsageError("unlimited duplicates or restarts would fill the links with old messages: give a number")
 
-    # What a coordinator does.
+    # Coordinator.
 
     @rule(i=Election.Node)
     def merge(self, i: int) -> None:
@@ -116,7 +114,7 @@ class Invitation(Election):
                 self.call(i, j, Kind.INVITATION, i, self.number[i])
 
     def finds(self, i: int, j: int) -> bool:
-        """Whether ``j`` says that it is a coordinator when ``i`` asks."""
+        """Return whether ``j`` replies to a query from ``i`` that it is a coordinator."""
         return i != j and not self.suspects(i, j) and self.is_leader(j)
 
     def would_go_first(self, i: int, j: int) -> bool:
@@ -143,14 +141,14 @@ class Invitation(Election):
         self.found(i)
 
     def waits_in_vain(self, j: int, i: int) -> bool:
-        """Whether ``j`` has joined the group of ``i``, and READY is not on its way."""
+        """Return whether ``j`` has joined the group of ``i`` and no READY is in transit."""
         return (
             self.is_in_group(j, i, self.number[i])
             and self.state[j] == State.REORGANIZATION
             and self.net.count(i, j) == 0
         )
 
-    # What a member does.
+    # Member.
 
     @rule(i=Election.Node)
     def time_out(self, i: int) -> None:
@@ -175,7 +173,7 @@ class Invitation(Election):
                 self.state[i] = State.NORMAL
 
     def accept(self, i: int, coordinator: int, number: int) -> None:
-        """Join another group, and pass the invitation on to the members of the own one."""
+        """Join another group, and forward the invitation to the node's own members."""
         for j in self.Node:
             if j in self.members[i]:
                 self.call(i, j, Kind.INVITATION, coordinator, number)
@@ -186,7 +184,6 @@ class Invitation(Election):
         self.call(i, coordinator, Kind.ACCEPT, coordinator, number)
 
     def call(self, i: int, j: int, kind: Kind, coordinator: int, number: int) -> None:
-        """Tell another node something about a group."""
         self.net.send(i, j, self.Message(kind=kind, coordinator=coordinator, number=number))
 
     # Groups.
@@ -198,38 +195,38 @@ class Invitation(Election):
         self.members[i] = set()
 
     def unused_number(self, i: int) -> int:
-        """The lowest number of a group of ``i`` that no other node and no message knows."""
+        """Return the lowest group number of ``i`` that occurs in no other node and no message."""
         for number in self.Number:
             if not any(self.speaks_of(j, i, number) or (i != j and self.is_in_group(j, i, number)) for j in self.Node):
                 return number
         return self.n + 1
 
     def is_in_group(self, j: int, coordinator: int, number: int) -> bool:
-        """Whether ``j`` belongs to this group, as far as it knows itself."""
+        """Return whether ``j`` considers itself a member of this group."""
         return self.coordinator[j] == coordinator and self.number[j] == number
 
     def speaks_of(self, j: int, coordinator: int, number: int) -> bool:
-        """Whether a message from ``j`` is on its way that is about this group."""
+        """Return whether a message about this group is in transit from ``j``."""
         return any(
             call.coordinator == coordinator and call.number == number
             for k in self.Node
             for call in self.net.between(j, k)
         )
 
-    # What a crash costs.
+    # Crash and restart.
 
     def forget(self, i: int) -> None:
-        """A node that goes down keeps nothing but the numbers that it has used."""
+        """Reset the node. Only the group numbers that it has used survive a crash."""
         self.state[i] = State.NORMAL
         self.coordinator[i] = i
         self.number[i] = 0
         self.members[i].clear()
 
     def wake(self, i: int) -> None:
-        """A node that comes back begins alone."""
+        """Restart as a group of one."""
         self.found(i)
 
-    # How it looks from outside.
+    # Properties, and the interface to the election properties.
 
     @invariant
     def members_are_known(self) -> bool:
@@ -268,9 +265,8 @@ class Invitation(Election):
         return self.state[i] == State.NORMAL and self.coordinator[i] == i
 
     def leader_of(self, i: int) -> int | None:
-        """The coordinator of the group."""
         return self.coordinator[i] if self.state[i] == State.NORMAL else None
 
     def term_of(self, i: int) -> int:
-        """The group: each has its own leader."""
+        """Return the group's identifier as the term, since each group has its own leader."""
         return self.coordinator[i] * (self.n + 1) + self.number[i]

@@ -1,32 +1,28 @@
 """Itai and Rodeh's election on an anonymous unidirectional ring, in the form without round numbers.
 
 A. Itai, M. Rodeh, *Symmetry breaking in distributed networks*, FOCS 1981, and Information and Computation 88(1), 1990.
-The form without round numbers, which has finitely many states, is from W. Fokkink, J. Pang, *Variations on Itai-Rodeh
-leader election for anonymous rings and their analysis in PRISM*, Journal of Universal Computer Science 12(8), 2006 (the
-first of their two algorithms).
+The finite-state form without round numbers is the first algorithm of W. Fokkink, J. Pang, *Variations on Itai-Rodeh
+leader election for anonymous rings and their analysis in PRISM*, Journal of Universal Computer Science 12(8), 2006.
 
-The nodes have no identities. Each knows only how many they are, and can send to its successor. At first every node is
-active: it draws a number and sends it round, with a count of hops and a bit that says that nobody else has shown the
-same number. An active node that gets
+Nodes have no identities. Each knows the ring size n and sends to its successor. Initially every node is active: it
+chooses a random number and sends it around with a hop count and a *unique* bit. An active node that receives
 
-* its own message, which is the one with n hops: leads if the bit still stands, and draws again if it does not;
-* its own number with fewer hops: passes it on and strikes the bit out;
-* a higher number: becomes passive, and passes it on;
-* a lower number: swallows it.
+* its own message (the one with n hops) leads if the bit is still set, and otherwise chooses again;
+* its own number with fewer hops clears the bit and forwards the message;
+* a higher number becomes passive and forwards the message;
+* a lower number discards the message.
 
-A passive node passes everything on. Nobody is told who leads: nodes without names cannot name one.
+A passive node forwards everything. There is no announcement, since anonymous nodes cannot name a leader.
 
-It assumes that all know n, that nobody goes down, and that links lose nothing and keep order. What becomes of its
-claims:
+The algorithm assumes that all nodes know n, no crashes, and reliable FIFO links. Without these assumptions:
 
-* *Never more than one leader*: a message that comes home unmatched has made all others passive, and a leader lets no
-  other pass. Order, losses and duplicates do not matter for that, and restarts only together with messages that
-  overtake each other: then a node that was passive may draw again while its earlier number is under way.
-* *In the end somebody leads*: with probability 1, but not in every run, since ties may follow each other for ever.
-  With messages that overtake each other (or, less often, arrive twice) it fails for good: a number of the next round is
-  judged by a node that is still in the last one, and swallowed; the ring falls silent. It takes three numbers, or two
-  nodes ahead of the others. Round numbers are there to prevent that, in the original. A lost message or a crash
-  silences the ring as well.
+* *At most one leader*: a message that returns unmatched has made all other nodes passive, and a leader forwards
+  nothing. Reordering, loss and duplication are harmless. Restarts violate it only together with reordering: a formerly
+  passive node may then choose again while its earlier number is in transit.
+* *Eventually there is a leader*: holds with probability 1, but not in every run, since ties may repeat forever.
+  Reordering (or, less often, duplication) can deadlock the ring: a node that is still in the previous round discards a
+  number of the next. This takes three numbers, or two nodes ahead of the others, and the original's round numbers
+  prevent it. A lost message or a crash also deadlocks the ring.
 """
 
 from __future__ import annotations
@@ -52,7 +48,7 @@ from conclave import (
 
 
 class Status(Enum):
-    """What a node does."""
+    """The role of a node in the election."""
 
     DRAWING = 0
     ACTIVE = 1
@@ -61,7 +57,7 @@ class Status(Enum):
 
 
 def need_room(m: ItaiRodeh, i: int) -> None:
-    """Endless restarts or duplicates fill any link: then the model stops where the link from ``i`` is full."""
+    """Bound the model at a full link from ``i``, if unlimited restarts or duplicates can fill any link."""
     is_never_full = m.order == ANY and m.losses == m.duplicates == UNLIMITED
     if not is_never_full and (m.restarts == UNLIMITED or m.duplicates == UNLIMITED):
         within(m.net.count(i, (i + 1) % m.n) < m.n + max(m.restarts, 0) + max(m.duplicates, 0))
@@ -77,7 +73,7 @@ class ItaiRodeh(Election):
     Token = Record(number=Number, hops=Hops, unique=bool)
 
     status = Map(Election.Node, Status)
-    number = Map(Election.Node, Number)  # of an active node; 1 where it says nothing
+    number = Map(Election.Node, Number)  # of an active node; otherwise 1
     net = Network(
         Election.Node,
         carries=Token,
@@ -94,7 +90,7 @@ class ItaiRodeh(Election):
         self.show(i, number)
 
     def show(self, i: int, number: int) -> None:
-        """A number has been drawn: it is sent round."""
+        """Become active and send the chosen number around the ring."""
         self.status[i] = Status.ACTIVE
         self.number[i] = number
         self.send_on(i, number, 1, True)
@@ -115,36 +111,34 @@ class ItaiRodeh(Election):
             self.send_on(i, token.number, token.hops + 1, token.unique)
 
     def on_own(self, i: int, unique: bool) -> None:
-        """The own message has come home."""
+        """Handle the return of the node's own message."""
         self.retire(i, Status.LEADER if unique else Status.DRAWING)
 
     def retire(self, i: int, status: Status) -> None:
-        """The number has done its work."""
+        """Leave the active state, and reset the number."""
         self.status[i] = status
         self.number[i] = 1
 
     def send_on(self, i: int, number: int, hops: int, unique: bool) -> None:
-        """To the successor; it is the only one that a node knows."""
+        """Send a token to the successor."""
         need_room(self, i)
         self.net.send(i, (i + 1) % self.n, self.Token(number=number, hops=hops, unique=unique))
 
     def forget(self, i: int) -> None:
-        """A node that comes back draws anew."""
+        """Make the node choose a new number after its restart."""
         self.retire(i, Status.DRAWING)
 
     def is_leader(self, i: int) -> bool:
-        """Whether the node's own message has come home unmatched."""
         return self.status[i] == Status.LEADER
 
     def leader_of(self, i: int) -> int | None:
-        """Only the leader knows."""
         return i if self.is_leader(i) else None
 
     def announces(self) -> bool:
-        """The nodes have no names."""
+        """Return False: anonymous nodes cannot name a leader."""
         return False
 
-    # Why there is one leader, whatever n is: conclave run itai-rodeh --engine every-n --property uniqueness
+    # Uniqueness for every n: conclave run itai-rodeh --engine every-n --property uniqueness
 
     @lemma
     def messages_go_round(self) -> bool:

@@ -1,22 +1,22 @@
-"""Kubernetes' leader election, by which controllers and schedulers have one of them work.
+"""Kubernetes' leader election, which keeps one replica of a controller or scheduler active.
 
 Source: the package ``tools/leaderelection`` of Kubernetes' library client-go.
 
-A record at the API server names the leader, who renews it every ``retry_period``. If it cannot, it tries for as long as
-``renew_deadline``, and gives up. Nobody trusts the times that the record holds: who sees that it has changed looks at
-its own clock, and takes over when it has not changed for as long as ``lease_duration``. By default these are 2, 10 and
+A record at the API server names the leader, which renews it every ``retry_period``. If renewal fails, the leader
+retries for ``renew_deadline`` and then steps down. Nodes do not trust the timestamps in the record: each notes on its
+own clock when the record changes, and takes over after ``lease_duration`` without a change. The defaults are 2, 10 and
 15 seconds; a tick stands for about 4.
 
-What it claims, and which assumption each claim needs:
+Properties, and the assumptions they need:
 
-* Never two leaders. Needs a ``lease_duration`` that is longer than ``retry_period`` and ``renew_deadline`` together,
-  since the deadline counts only from when a renewal is due. client-go checks less: that it is longer than
-  ``renew_deadline``. What it is longer by is what clocks may drift apart. And it needs leaders that give up in time:
-  one that stands still leads on when it wakes up. client-go has no fencing tokens, and says so.
-* Somebody leads, and stays until it crashes or is cut off from the API server. Needs nothing else.
+* There are never two leaders. Needs ``lease_duration`` to exceed ``retry_period`` plus ``renew_deadline``, since the
+  deadline counts from when a renewal is due; client-go checks only that it exceeds ``renew_deadline``. The excess is
+  the tolerated clock drift. Also needs leaders to step down in time: a paused leader still leads when it resumes.
+  client-go documents that it has no fencing tokens.
+* Some node leads, until it crashes or cannot reach the API server. Needs nothing else.
 
-What is left out: answers that take long (client-go counts from the answer, so that they add to its deadline), and
-leaders that give their lease back when they end. One that gives up ends, too; here it is a candidate again at once.
+Not modeled: slow responses (client-go counts from the response, so they extend its deadline), and leaders that release
+the lease on exit. A real leader exits when it steps down; here it becomes a candidate again at once.
 """
 
 from __future__ import annotations
@@ -34,15 +34,15 @@ class Kubernetes(Election):
     outages = Param(0, "times in a run that the API server does not answer a node for a while", least=0, unlimited=True)
 
     holder = Var(Optional(Election.Node))  # as the record says
-    has_seen = Map(Election.Node, Bool)  # whether the record is still as the node has seen it last
-    patience = Timer(Election.Node, most=lease_duration)  # 0: the node may take over what it has seen
+    has_seen = Map(Election.Node, Bool)  # the record is unchanged since the node last read it
+    patience = Timer(Election.Node, most=lease_duration)  # 0: the node may take over if the record is unchanged
     leads = Map(Election.Node, Bool)
     deadline = Timer(Election.Node, most=lambda m: m.retry_period + m.lease_duration)  # 0: the leader gives up
     cut_off = Map(Election.Node, Bool)  # from the API server
     outages_left: int
 
     def check_parameters(self) -> None:
-        """What client-go demands, too."""
+        """Apply the checks of client-go."""
         if self.lease_duration <= self.renew_deadline:
             raise UsageError(
                 "a leader has to give up before others take over: make lease_duration greater than renew_deadline"
@@ -79,14 +79,14 @@ class Kubernetes(Election):
         self.leads[i] = False
 
     def update(self, i: int) -> None:
-        """A node writes the record, which others have yet to see."""
+        """Write the record. No other node has seen the new version yet."""
         self.holder = i
         for j in self.Node:
             self.has_seen[j] = False
         self.deadline[i] = self.retry_period + self.tries_for()
 
     def tries_for(self) -> int:
-        """Ticks that a leader tries to renew, after the retry period."""
+        """Return how many ticks a leader keeps trying to renew after the retry period."""
         return self.renew_deadline
 
     @fault(i=Election.Node)
@@ -105,23 +105,21 @@ class Kubernetes(Election):
         self.cut_off[i] = False
 
     def forget(self, i: int) -> None:
-        """All that a node knows is in its memory."""
+        """Reset the node: all of its state is volatile."""
         self.leads[i] = False
         self.has_seen[i] = False
 
     def is_leader(self, i: int) -> bool:
-        """Whether the node has the lease, and has not given up."""
         return self.leads[i]
 
     def leader_of(self, i: int) -> int | None:
-        """Oneself or nobody: whom others see in the record changes nothing."""
+        """Return ``i`` or None: the name that followers see in the record has no effect."""
         return i if self.leads[i] else None
 
     def announces(self) -> bool:
-        """A leader tells nobody."""
         return False
 
-    # Why there is one leader, whatever n is: conclave run kubernetes --engine every-n --property uniqueness
+    # Uniqueness for every n: conclave run kubernetes --engine every-n --property uniqueness
 
     @lemma
     def the_record_names_the_leader(self) -> bool:

@@ -1,17 +1,16 @@
-"""An election by numbered files, as ZooKeeper's recipes have it: the client with the lowest one leads.
+"""ZooKeeper's election recipe: the client with the lowest-numbered file leads.
 
 Sources: the recipe *leader election* in the documentation of ZooKeeper; ``Election`` in etcd's package
-``client/v3/concurrency`` (``election.go``), where the revision at which a key was created is its number.
+``client/v3/concurrency`` (``election.go``), where a key's creation revision is its number.
 
-Every client creates a file that goes with its session. The one with the lowest number leads. Each of the others waits
-for the deletion of the file just before its own, so one client wakes up when a leader goes, and not all of them.
+Every client creates an ephemeral file, which is deleted with its session. The client with the lowest number leads.
+Every other client watches the file just before its own, so only one client wakes up when a leader leaves.
 
-* Never two leaders: a leader stops when its session may have ended by its own clock. Needs clocks that run alike, or a
-  ``margin`` as large as their ``drift`` while a session lasts.
-* Eventually somebody leads, since a client asks to be told and looks in the same request: a file that goes before it is
-  watched is noticed.
+* There are never two leaders: a leader steps down when its session may have expired by its own clock. Needs clocks that
+  run at the same rate, or a ``margin`` as large as their ``drift`` during a session.
+* Eventually some client leads: one request both sets a watch and checks that the file exists, so no deletion is missed.
 
-What is left out: failures of the service, which has a majority of its own; clients that resign.
+Not modeled: failures of the service, which is itself replicated, and clients that resign.
 """
 
 from __future__ import annotations
@@ -23,11 +22,11 @@ from conclave.models.lock import Lock
 
 
 class Phase(Enum):
-    """What a client does next."""
+    """The next action of a client."""
 
     CREATE = 0
     LIST = 1
-    """It has a file, and asks which one is before it."""
+    """The client has a file, and looks up its predecessor."""
     WATCH = 2
     WAIT = 3
     LEAD = 4
@@ -49,15 +48,15 @@ class Latch(Coordination):
     def list_files(self, i: int) -> None:
         """A client looks which files there are."""
         when(self.phase[i] == Phase.LIST and self.can_call(i))
-        place = self.position(i)
-        if place == 0:
+        position = self.position(i)
+        if position == 0:
             self.phase[i] = Phase.LEAD
-        elif place is not None:
-            self.note(i, self.watched(place))
+        elif position is not None:
+            self.note(i, self.watched(position))
             self.phase[i] = Phase.WATCH
 
     def watched(self, place: int) -> int:
-        """Which file a client watches whose own is at this place."""
+        """Return the position of the file to watch, for a client whose own file is at ``place``."""
         return place - 1
 
     @rule(i=Election.Node)
@@ -67,7 +66,7 @@ class Latch(Coordination):
         self.phase[i] = Phase.WAIT if self.watch(i) else self.missed(i)
 
     def missed(self, i: int) -> Phase:
-        """What to do if the file is gone."""
+        """Return the next phase if the file to watch has already been deleted."""
         return Phase.LIST
 
     def on_event(self, i: int) -> None:
@@ -88,7 +87,7 @@ class Latch(Coordination):
         """At most one client is told that a file is deleted."""
         return sum(self.has_event[i] for i in self.Node) <= 1
 
-    # Why there is one leader, whatever n is: conclave run latch cuts=unlimited --engine every-n --property uniqueness
+    # Uniqueness for every n: conclave run latch cuts=unlimited --engine every-n --property uniqueness
 
     @lemma
     def the_first_file_is_the_leaders(self) -> bool:
@@ -104,6 +103,6 @@ class Latch(Coordination):
         """A client that gives up its session no longer leads."""
         return all(self.expects_session[i] for i in self.Node if self.phase[i] == Phase.LEAD)
 
-    # Of sessions, the same is true as where a lock goes with them.
+    # The lemmas about sessions are shared with Lock.
     sessions_outlast_leaders = Lock.sessions_outlast_leaders
     connected_clients_have_a_session = Lock.connected_clients_have_a_session

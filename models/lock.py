@@ -1,17 +1,16 @@
-"""An election by a lock: a record that goes with a session, and that is compared before it is set.
+"""Election by a lock: a record that is tied to a session and acquired by compare-and-set.
 
 Source: *Sessions and distributed locks* and *Application leader election* in the documentation of Consul, where a
-session acquires a key. A key with a lease and a transaction does the same in etcd.
+session acquires a key. In etcd, a key with a lease and a transaction does the same.
 
-A client that reads an empty record writes its name into it, unless somebody else was faster. It leads until it resigns
-or its session may have ended. The service empties the record when the session ends.
+A client that reads an empty record writes its name into it, unless another client was faster. It leads until it resigns
+or its session may have expired. The service clears the record when the session expires.
 
-* Never two leaders: as in ``latch``, this needs clocks that run alike or a ``margin``. A ``lock_delay`` protects
-  clients that have none: nobody gets the lock for a while after a session has ended.
-* Eventually somebody leads.
+* There are never two leaders. As in ``latch``, this needs clocks that run at the same rate, or a ``margin``. Without a
+  margin, ``lock_delay`` helps: it blocks the lock for a while after a session has expired.
+* Eventually some client leads.
 
-What is left out: failures of the service, which has a majority of its own; what happens to writes of a leader that was
-paused, which is in ``lease``.
+Not modeled: failures of the service, which is itself replicated, and writes of a paused leader (see ``lease``).
 """
 
 from __future__ import annotations
@@ -22,7 +21,7 @@ from conclave import Bool, Coordination, Election, Map, lemma, rule, when
 class Lock(Coordination):
     """The client whose name is in the record leads."""
 
-    may_acquire = Map(Election.Node, Bool)  # it has read that nobody leads
+    may_acquire = Map(Election.Node, Bool)  # the client has read an empty record
     leads = Map(Election.Node, Bool)
     releases = Map(Election.Node, Bool)  # it has resigned, and has to empty the record
 
@@ -40,7 +39,7 @@ class Lock(Coordination):
         self.leads[i] = self.take(i)
 
     def take(self, i: int) -> bool:
-        """Whether the client gets the lock."""
+        """Try to acquire the lock, and return whether that succeeded."""
         return self.compare_and_set(i, i)
 
     @rule(fair=None, i=Election.Node)
@@ -59,7 +58,6 @@ class Lock(Coordination):
             self.write(None)
 
     def is_own(self, i: int) -> bool:
-        """Whether the record names the client."""
         return self.holder == i
 
     def on_expired(self, i: int) -> None:
@@ -72,7 +70,7 @@ class Lock(Coordination):
     def leader_of(self, i: int) -> int | None:
         return i if self.is_leader(i) else None
 
-    # Why there is one leader, whatever n is: conclave run lock cuts=unlimited --engine every-n --property uniqueness
+    # Uniqueness for every n: conclave run lock cuts=unlimited --engine every-n --property uniqueness
 
     @lemma
     def the_record_names_the_leader(self) -> bool:

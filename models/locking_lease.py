@@ -1,10 +1,9 @@
-"""A lease is a lock: an example of refinement.
+"""An example of refinement: a lease implements a lock.
 
-Clients of a lease rely on a simple picture: a node takes a lock that is free, holds it, and gives it up. ``_Lock`` is
-that picture. ``LockingLease`` claims that ``Lease`` (lease.py), with its messages, timers and crashes, does no more.
+Clients of a lease rely on a simple abstraction, ``_Lock``: a node acquires a free lock, holds it, and releases it.
+``LockingLease`` states that ``Lease`` (lease.py), with its messages, timers and crashes, refines that abstraction.
 
-The claim needs clocks that drift apart by no more than ``margin``. With more drift, a node takes the lock while another
-one still holds it.
+The refinement holds if clocks drift apart by at most ``margin``. With more drift, two nodes hold the lock at once.
 """
 
 from __future__ import annotations

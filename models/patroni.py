@@ -1,19 +1,19 @@
-"""Patroni: a lock in etcd says which member of a PostgreSQL cluster takes writes.
+"""Patroni: a lock in etcd determines which member of a PostgreSQL cluster accepts writes.
 
-Source: Patroni 4.1 (``patroni/ha.py``). Lines of its log are named in parentheses below.
+Source: Patroni 4.1 (``patroni/ha.py``). The rules quote its log lines in parentheses.
 
-Each member is an agent beside its database. The agent with the lock renews it in every loop, and its database takes
-writes. When the lock is gone, the other agents look who is fit; the first that gets the lock promotes its database. An
-agent that cannot reach etcd makes its database a replica before the lock runs out.
+Each member is an agent and a database. The agent that holds the lock renews it in every loop, and its database accepts
+writes. When the lock expires, the first healthy agent to acquire it promotes its database. An agent that cannot reach
+etcd demotes its database before the lock expires.
 
-What it claims, and which assumption each claim needs:
+Properties, and the assumptions they need:
 
-* Never two databases that take writes. Needs agents that run: one that hangs does not notice that its lock has run out,
-  and its database takes writes beside the new one until the agent goes on (``hangs``). A watchdog prevents that.
-* Eventually one database takes writes, and all members follow it.
+* Two databases never accept writes at once. Needs running agents: a hung agent (``hangs``) misses the expiry of its
+  lock, and its database accepts writes beside the new primary until the agent resumes. A watchdog prevents that.
+* Eventually one database accepts writes, and all members follow it.
 
-What is left out: how far replicas are behind, and the time that a lock lasts: it may run out as soon as its owner does
-not renew it. etcd itself does not fail; an outage is one of a member that does not reach it.
+Not modeled: replication lag, and the lock's duration: it may expire as soon as its owner stops renewing it. etcd itself
+does not fail; an outage means that one member cannot reach it.
 """
 
 from __future__ import annotations
@@ -100,21 +100,19 @@ class Patroni(Election):
         self.writes[i] = False
 
     def forget(self, i: int) -> None:
-        """An agent and its database end together."""
+        """Reset the member: the agent and its database crash together."""
         self.writes[i] = False
         self.is_hanging[i] = False
         self.is_cut_off[i] = False
         self.sees[i] = None
 
     def is_leader(self, i: int) -> bool:
-        """Whether the database takes writes."""
         return self.writes[i]
 
     def leader_of(self, i: int) -> int | None:
-        """The owner of the lock, as the agent knows."""
         return self.sees[i]
 
-    # Why there is one leader, whatever n is: conclave run patroni --engine every-n --property uniqueness
+    # Uniqueness for every n: conclave run patroni --engine every-n --property uniqueness
 
     @lemma
     def only_the_owner_writes(self) -> bool:

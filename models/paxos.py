@@ -1,28 +1,26 @@
-"""Paxos, for one decision: several may lead, but one value is chosen.
+"""Single-decree Paxos: several nodes may lead, but only one value is chosen.
 
 Sources: L. Lamport, *The part-time parliament*, ACM TOCS 16(2), 1998, and *Paxos made simple*, ACM SIGACT News 32(4),
 2001.
 
-A proposer begins a ballot whose number is higher than all that it has heard of, and asks all nodes to PREPARE. A node
-that has heard of no higher ballot PROMISEs to vote in no lower one, and says how it voted last. After a majority of
-promises the proposer leads: it asks all to ACCEPT the value of the latest of these votes, or its own one if nobody has
-voted. The value is chosen once a majority has ACCEPTED. Who has promised more to another proposer does not answer. A
-proposer that hears of a higher ballot gives up its own, as the second paper advises. It begins again when nothing of
-its last ballot is on its way any more, or when it takes the others for dead.
+A proposer starts a ballot higher than any it has seen, and sends PREPARE to all nodes. A node that has seen no higher
+ballot PROMISEs not to vote in a lower one, and reports its last vote. With a majority of promises the proposer leads:
+it asks all nodes to ACCEPT the value of the latest reported vote, or its own value if there is none. The value is
+chosen once a majority has ACCEPTED. Nodes ignore requests below their promise. A proposer that sees a higher ballot
+abandons its own, as the second paper advises. It retries when no message of its last ballot is in transit, or when it
+suspects the other nodes.
 
-Here node 0 proposes the value 0, node 1 the value 1, and every proposer goes on until it knows which value is chosen.
+Here node 0 proposes value 0, node 1 proposes value 1, and every proposer continues until it learns the chosen value.
+The algorithm assumes *stable storage* for a node's promise and last vote. Properties, and the assumptions they need:
 
-What it assumes is a *disk*: a node that comes back knows its promise and its last vote. What it claims, and which
-assumption each claim needs:
+* *One value*: at most one value is chosen, despite loss, delay, duplication and wrong suspicions. Needs stable storage:
+  with ``disk=false``, a restarted node helps to choose a second value.
+* *Decision*: eventually a value is chosen, if a majority stays up. Two proposers violate this even without faults, by
+  preempting each other's ballots forever. With ``elected=true``, only the lowest live proposer proposes. If that
+  election is temporarily wrong, two nodes propose for a while and still choose one value. If two proposers never reach
+  each other, it stays wrong forever.
 
-* *One value*: never are two values chosen, whatever is lost, late, repeated or taken for dead. Needs the disk; without
-  it (``disk=false``), a node that comes back helps to choose another value.
-* *Decision*: in the end a value is chosen, if a majority stays up. False with two proposers, without a single fault:
-  each begins a higher ballot before the other one has its votes, and so on for ever. An election repairs that
-  (``elected=true``): only the lowest proposer that is up proposes. It may be wrong at times: then two propose for a
-  while, and still choose one value. Where two proposers never reach each other, it is wrong for ever.
-
-It does not claim that there is one leader. ``--property uniqueness`` shows two.
+Uniqueness of the leader is not claimed: ``--property uniqueness`` shows two leaders.
 """
 
 from __future__ import annotations
@@ -55,28 +53,28 @@ from conclave.specs.proofs import ProofIn
 
 
 class Phase(Enum):
-    """What a proposer does."""
+    """The progress of a proposer through its ballot."""
 
     IDLE = 0
     PREPARING = 1
-    """It asks for promises."""
+    """The proposer collects promises."""
     PROPOSING = 2
-    """A majority has promised: it leads, and asks for votes."""
+    """A majority has promised: the proposer leads and collects votes."""
     DONE = 3
-    """A majority has voted: it knows which value is chosen."""
+    """A majority has voted: the proposer knows the chosen value."""
 
 
 class Kind(Enum):
-    """What a message says."""
+    """The message type."""
 
     PREPARE = 0
-    """Promise to vote in no lower ballot than mine!"""
+    """Phase 1a: a request not to vote in any lower ballot."""
     PROMISE = 1
-    """I do, and this was my last vote."""
+    """Phase 1b: the promise, with the sender's last vote."""
     ACCEPT = 2
-    """Vote for this value!"""
+    """Phase 2a: a request to vote for a value."""
     ACCEPTED = 3
-    """I have."""
+    """Phase 2b: the vote."""
 
 
 class Paxos(Election):
@@ -96,17 +94,17 @@ class Paxos(Election):
     Vote = Record(round=Round, node=Proposer, value=Value)
     Message = Record(kind=Kind, value=Optional(Value), round=Round, vote=Optional(Vote))
 
-    # The highest ballot that a node has heard of: the number of the round, and whose ballot it is.
+    # The highest ballot that a node has seen: its round number and its proposer.
     round = Map(Election.Node, Round)
     promised = Map(Election.Node, Optional(Proposer))  # none: no promise yet
     vote = Map(Election.Node, Optional(Vote))  # the last one
 
-    # What a proposer knows of its ballot, which is the highest that it has heard of.
+    # A proposer's state for its own ballot, which is the highest that it has seen.
     phase = Map(Election.Node, Phase)
-    answers = Map(Election.Node, Set(Election.Node))  # who has promised, or voted
-    latest = Map(Election.Node, Optional(Vote))  # of those that promises spoke of
+    answers = Map(Election.Node, Set(Election.Node))  # the nodes that have promised, or voted
+    latest = Map(Election.Node, Optional(Vote))  # the latest vote reported in a promise
 
-    chosen = Set(Value)  # as any proposer has ever found
+    chosen = Set(Value)  # history variable: the values that any proposer has found chosen
     net = Network(
         Election.Node,
         carries=Message,
@@ -142,7 +140,7 @@ class Paxos(Election):
                 self.on_vote(i, sender)
 
     def on_promise(self, i: int, sender: int, vote: Record | None) -> None:
-        """Note the latest vote; after a majority of promises, ask for votes for its value, or for the own one."""
+        """Count a promise. With a majority, propose the value of the latest reported vote, or the node's own value."""
         self.answers[i].add(sender)
         if vote is not None and self.is_later(vote, self.latest[i]):
             self.latest[i] = vote
@@ -157,7 +155,7 @@ class Paxos(Election):
             self.on_vote(i, i)
 
     def on_vote(self, i: int, sender: int) -> None:
-        """After a majority of votes, the value is chosen."""
+        """Count a vote. With a majority, the value is chosen."""
         self.answers[i].add(sender)
         vote = self.vote[i]
         if vote is not None and self.is_majority(len(self.answers[i])):
@@ -166,17 +164,16 @@ class Paxos(Election):
             self.phase[i] = Phase.DONE
 
     def is_majority(self, nodes: int) -> bool:
-        """More than half of all nodes."""
         return 2 * nodes > self.n
 
     def rest(self, i: int) -> None:
-        """The ballot is over."""
+        """End the proposer's ballot."""
         self.phase[i] = Phase.IDLE
         self.answers[i].clear()
         self.latest[i] = None
 
     def is_silent(self, i: int, j: int) -> bool:
-        """Whether nothing of the last ballot of ``i`` is on its way between it and ``j``, or ``i`` thinks so."""
+        """Return whether ``i`` wrongly suspects ``j``, or no message of its last ballot is in transit between them."""
         return self.suspected[i][j] or not (
             any(message.kind == Kind.PREPARE or message.kind == Kind.ACCEPT for message in self.net.between(i, j))
             or any(message.kind == Kind.PROMISE or message.kind == Kind.ACCEPTED for message in self.net.between(j, i))
@@ -197,7 +194,7 @@ class Paxos(Election):
             self.tell(i, sender, Kind.ACCEPTED, message.round, None, None)
 
     def accept(self, i: int, vote: Record) -> None:
-        """Vote, which is a promise as well."""
+        """Record a vote, which also counts as a promise."""
         self.follow(i, vote.node, vote.round)
         self.vote[i] = vote
 
@@ -226,7 +223,6 @@ class Paxos(Election):
         return round < other_round or (round == other_round and proposer < other)
 
     def broadcast(self, i: int, kind: Kind, value: int | None) -> None:
-        """Ask all others."""
         for j in self.Node:
             if j != i:
                 self.tell(i, j, kind, self.round[i], value, None)
@@ -237,24 +233,23 @@ class Paxos(Election):
             self.net.send(i, j, self.Message(kind=kind, round=round, value=value, vote=vote))
 
     def forget(self, i: int) -> None:
-        """A crash ends the ballot of a proposer; what is on disk survives. Rounds go on in any case, as clocks do."""
+        """Abort the node's ballot, and keep what is on stable storage. Like clocks, rounds always survive a crash."""
         self.rest(i)
         if not self.disk:
             self.promised[i] = None
             self.vote[i] = None
 
-    # From outside.
+    # Properties, and the interface to the election properties.
 
     def is_leader(self, i: int) -> bool:
-        """A majority has promised to vote in no lower ballot. Several may lead."""
+        """Return whether a majority has promised the node's ballot. Several nodes may lead at once."""
         return self.phase[i] == Phase.PROPOSING
 
     def leader_of(self, i: int) -> int | None:
-        """Whose ballot it has promised."""
+        """Return the proposer of the ballot that the node has promised."""
         return self.promised[i]
 
     def can_elect(self) -> bool:
-        """A majority is up, and a proposer."""
         return self.majority_is_up() and any(self.is_alive(i) for i in self.Proposer)
 
     @invariant
@@ -264,7 +259,6 @@ class Paxos(Election):
         return len(self.chosen) <= 1
 
     def is_decided(self) -> bool:
-        """Some value is chosen."""
         return len(self.chosen) > 0
 
     @temporal(otherwise="no value is ever chosen")
@@ -272,5 +266,5 @@ class Paxos(Election):
         """In every fair run in which faults stop, a value is chosen, or a majority is down for good."""
         return provided_faults_stop(self, eventually(self.is_decided) | eventually_always(~atom(Paxos.can_elect)))
 
-    # Why only one value is chosen, whatever n is: specs/proofs/paxos.py
+    # At most one chosen value, for every n: specs/proofs/paxos.py
     __proof__ = ProofIn("paxos", globals())

@@ -1,30 +1,29 @@
-"""Elections in O(n log n) messages on a unidirectional ring: Peterson's, and that of Dolev, Klawe and Rodeh.
+"""Elections with O(n log n) messages on a unidirectional ring, by Peterson and by Dolev, Klawe and Rodeh.
 
 G. L. Peterson, *An O(n log n) unidirectional algorithm for the circular extrema problem*, ACM TOPLAS 4(4), 1982 (the
 first of its two algorithms). D. Dolev, M. Klawe, M. Rodeh, *An O(n log n) unidirectional distributed algorithm for
 extrema finding in a circle*, Journal of Algorithms 3(3), 1982 (algorithm A): ``form=dolev_klawe_rodeh``.
 
-Every node has an identity of its own and can send to its successor only. At first all nodes are active, and have their
-identity for a number. In each phase an active node hears the number of the active node before it, then that of the one
-before that. If the former is larger than the latter and its own, the node takes it for its own and goes on; otherwise
-it becomes a relay, which only passes messages on. So numbers wander, and at least every other one disappears in each
-phase. The largest is found when it comes round; whoever finds it sends the news round, and its node leads.
+Every node has a unique identity and sends only to its successor. All nodes start out active, with their identity as
+their number. In each phase an active node receives the numbers of its two nearest active predecessors. If the nearer
+one is the largest of the three, the node adopts it and stays active; otherwise it becomes a relay, which only forwards
+messages. Numbers thus move along the ring, and each phase eliminates at least half of them. The node that sees the
+largest number complete the ring announces it, and the node with that identity leads.
 
-The two algorithms differ in two places. In Peterson's, the second message is the larger of the numbers of both nodes,
-which decides alike, and a node finds its own identity wherever it meets it. In the other one, the last active node
-finds the number that it has sent itself.
+The algorithms differ in two places. In Peterson's, the second message carries the larger of the two numbers, which
+gives the same decision, and a node recognizes its own identity in any state. In the other, the last active node
+recognizes the number that it sent.
 
-They assume distinct identities, links that lose, double and reorder nothing, and nodes that do not crash. What becomes
-of their claims without these assumptions:
+Both assume distinct identities, FIFO links without loss or duplication, and no crashes. Without these assumptions:
 
-* *At most one leader, and that one has the largest identity*: false without order, or when a node comes back: it takes
-  a second message for a first one, and the largest number may disappear. Messages that are lost or arrive twice do the
-  same, in one algorithm a single one. Nodes that go down for good do no such harm, since no number gets past them.
-* *A leader is elected, and everybody knows it*: false as soon as one node crashes or one message is lost, since others
-  wait for it for ever. Without order or with copies, all nodes may become relays, and a number goes round for ever.
+* *At most one leader, which has the largest identity*: violated by reordering or a restart, since a node mistakes a
+  second message for a first one and the largest number may disappear. Lost or duplicated messages do the same; in one
+  algorithm a single message suffices. Permanent crashes are harmless, since no number gets past them.
+* *A leader is elected, and all nodes know it*: violated by one crash or lost message, since other nodes wait forever.
+  With reordering or duplication, all nodes may become relays, and a number circles forever.
 
-Messages: 2n in each phase in which several nodes are active, of which there are at most log2(n), rounded down; n until
-the last number has come round, and n for the announcement. Peterson's takes a few less.
+Message complexity: 2n in each of at most floor(log2(n)) phases with several active nodes, n for the last number to
+complete the ring, and n for the announcement. Peterson's takes slightly fewer.
 """
 
 from __future__ import annotations
@@ -36,16 +35,16 @@ from conclave.models.identities import Identities
 
 
 class Form(Enum):
-    """Which of the two it is."""
+    """The variant of the algorithm."""
 
     PETERSON = 0
-    """A node looks out for its own identity, and shows the larger of two numbers."""
+    """A node watches for its own identity, and forwards the larger of two numbers."""
     DOLEV_KLAWE_RODEH = 1
-    """The last active node looks out for its number, and a node shows the number that it has heard."""
+    """The last active node watches for its number, and a node forwards the number that it received."""
 
 
 class Status(Enum):
-    """What a node does."""
+    """The role of a node in the election."""
 
     IDLE = 0
     ACTIVE = 1
@@ -59,10 +58,10 @@ class Peterson(Identities, Election):
 
     Number = Identities.Identity
     status = Map(Election.Node, Status)
-    number = Map(Election.Node, Number)  # of an active node; 1 where it says nothing
-    heard = Map(Election.Node, Optional(Number))  # by an active node in this phase: the number of the one before it
+    number = Map(Election.Node, Number)  # of an active node; otherwise 1
+    heard = Map(Election.Node, Optional(Number))  # the active predecessor's number in this phase
 
-    # A positive number is one that stands; -c announces that c is elected.
+    # A positive number is still in the running; -c announces that c is elected.
     net = Network(
         Election.Node,
         carries=Range(-Election.n, Election.n + 1),
@@ -80,7 +79,7 @@ class Peterson(Identities, Election):
         self.begin_phase(i, self.identity[i])
 
     def begin_phase(self, i: int, number: int) -> None:
-        """Show a number to the next active node."""
+        """Adopt a number and send it to the next active node."""
         self.number[i] = number
         self.heard[i] = None
         self.pass_on(i, number)
@@ -101,7 +100,7 @@ class Peterson(Identities, Election):
             self.on_number(i, message)
 
     def on_number(self, i: int, number: int) -> None:
-        """An active node hears of the active node before it, and then of the one before that."""
+        """Handle the number of the nearest active predecessor, and then that of the second nearest."""
         heard = self.heard[i]
         if heard is None:
             self.heard[i] = number
@@ -112,28 +111,27 @@ class Peterson(Identities, Election):
             self.retire(i, Status.RELAY)
 
     def retire(self, i: int, status: Status) -> None:
-        """The node has no number any more."""
+        """Leave the active state, and reset the number."""
         self.status[i] = status
         self.number[i] = 1
         self.heard[i] = None
 
     def is_found(self, i: int, number: int) -> bool:
-        """Whether the number has been all the way round, so that it is the largest."""
+        """Return whether the number has completed the ring, and is therefore the largest."""
         if self.form == Form.PETERSON:
             return number == self.identity[i]
         return self.status[i] == Status.ACTIVE and self.heard[i] is None and number == self.number[i]
 
     def hear_of(self, i: int, elected: int) -> None:
-        """Who knew of no leader yet tells the next node."""
+        """Record the leader and forward the announcement, unless a leader is already known."""
         if self.leader[i] is None:
             self.leader[i] = elected
             self.pass_on(i, -elected)
 
     def forget(self, i: int) -> None:
-        """A node that comes back knows its identity only."""
+        """Reset everything but the node's identity."""
         self.retire(i, Status.IDLE)
         self.leader[i] = None
 
     def is_leader(self, i: int) -> bool:
-        """Whether it is the identity of ``i`` that is elected."""
         return self.leader[i] == self.identity[i]

@@ -1,23 +1,22 @@
-"""Promotion: a controller makes a replica of a database the primary when the old one is gone.
+"""Database failover: a controller promotes a replica when the primary is unreachable.
 
 Sources: the documentation of Patroni (*Replication modes*) and of Redis (*High availability with Redis Sentinel*);
 GitHub's *October 21 post-incident analysis*, 2018; S. Sougoumarane, *Consensus algorithms at scale*, 2020.
 
-Clients write to any node that takes itself for the primary, and replicas copy what it has. When a replica cannot reach
-the primary, and the controller sees a majority of the nodes, it stops the old primary (*fencing*: its power is switched
-off, or its disk is taken away), makes the node the new one that has most of the data, and has all that it sees follow.
-A node that comes back hears whom to follow, and drops what that one does not have.
+Clients write to any node that considers itself the primary, and replicas copy its data. When a replica cannot reach the
+primary and the controller sees a majority, the controller *fences* the old primary (cuts its power or detaches its
+disk), promotes the node with the most data, and points all reachable nodes to it. A returning node learns the new
+primary from the controller, and drops any data that the primary lacks.
 
-What it claims, and which assumption each claim needs:
+Properties, and the assumptions they need:
 
-* Never two primaries. Needs fencing: an old primary that is only cut off goes on as before.
-* No write is lost that a client was told is done. Needs ``replication=quorum``: a write is acknowledged when a majority
-  has it, so that the controller sees one of these nodes. What is acknowledged before any replica has it goes down with
-  the primary, with fencing or without.
-* While a majority is up, there is a primary in the end that all follow.
+* There are never two primaries. Needs fencing: an old primary that is merely partitioned keeps running.
+* No acknowledged write is lost. Needs ``replication=quorum``: a write is acknowledged once a majority has it, so the
+  controller sees a node with that write. A write acknowledged earlier is lost with the primary, even with fencing.
+* While a majority is up, all nodes eventually follow one primary.
 
-What is left out: the controller itself, which is taken for one that never fails (it is a Raft cluster of its own in
-practice), and how long it takes until nodes that follow a new primary have its data: here they have it at once.
+Not modeled: failures of the controller (in practice a Raft cluster), and the time that followers of a new primary need
+to copy its data.
 """
 
 from __future__ import annotations
@@ -29,12 +28,12 @@ from conclave.language.properties import told_by
 
 
 class Replication(Enum):
-    """When a client hears that its write is done."""
+    """The point at which a write is acknowledged to the client."""
 
     QUORUM = 0
-    """More than half of all nodes have it."""
+    """Once a majority of the nodes has the write."""
     ASYNCHRONOUS = 1
-    """The primary has it; replicas get it later."""
+    """Once the primary has the write; replicas get it later."""
 
 
 class Promotion(Election):
@@ -45,13 +44,13 @@ class Promotion(Election):
     writes = Param(2, "writes in a run", least=1)
 
     Write = Range(writes)
-    follows = Map(Election.Node, Optional(Election.Node), initial=0)  # the primary takes itself for one
+    follows = Map(Election.Node, Optional(Election.Node), initial=0)  # a primary follows itself
     primary = Var(Election.Node)  # as the controller knows
     data = Map(Election.Node, Set(Write))
     sent = Set(Write)
     acknowledged = Set(Write)
 
-    # What the database does.
+    # The database.
 
     @rule(fair=None, i=Election.Node, w=Write)
     def write(self, i: int, w: int) -> None:
@@ -76,7 +75,7 @@ class Promotion(Election):
         when(2 * sum(self.follows[j] == i and w in self.data[j] for j in self.Node) > self.n)
         self.acknowledged.add(w)
 
-    # What the controller does. It knows what a majority of the nodes tell it.
+    # The controller. It knows what a majority of the nodes report.
 
     @rule(i=Election.Node, by=None)
     def fence(self, i: int) -> None:
@@ -104,7 +103,7 @@ class Promotion(Election):
         self.data[i] = self.data[self.primary]
 
     def may_promote(self, i: int) -> bool:
-        """Whether the controller sees a majority, and nobody in it has more of the data."""
+        """Return whether the controller sees a majority in which no node has more data than ``i``."""
         return (
             self.is_current(i)
             and 2 * sum(self.talks_to(i, j) for j in self.Node) > self.n
@@ -120,7 +119,7 @@ class Promotion(Election):
         return self.is_alive(i) and not self.suspects(i, j)
 
     def losses_in_words(self) -> str:
-        """What is lost, in words."""
+        """Describe the acknowledged writes that the primary lacks."""
         lost = ", ".join(
             f"write {w}" for w in self.Write if w in self.acknowledged and w not in self.data[self.primary]
         )
@@ -133,19 +132,15 @@ class Promotion(Election):
         return self.acknowledged <= self.data[self.primary]
 
     def is_leader(self, i: int) -> bool:
-        """Whether the node takes writes."""
         return self.follows[i] == i
 
     def leader_of(self, i: int) -> int | None:
-        """Whom the node follows."""
         return self.follows[i]
 
     def can_elect(self) -> bool:
-        """Whether a majority is up."""
         return self.majority_is_up()
 
-    # Why there is one primary that loses nothing, whatever n is:
-    # conclave run promotion --engine every-n --property uniqueness --property "no lost write"
+    # For every n: conclave run promotion --engine every-n --property uniqueness --property "no lost write"
 
     @lemma
     def only_the_last_primary_leads(self) -> bool:

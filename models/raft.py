@@ -1,34 +1,33 @@
 """Raft's election, with the message flow of etcd.
 
 Sources: D. Ongaro and J. Ousterhout, *In search of an understandable consensus algorithm*, USENIX ATC 2014; D. Ongaro,
-*Consensus: bridging theory and practice*, Stanford 2014 (PreVote: 9.6); etcd's package ``raft``. A step here is what
-etcd does with one message (``raft.Step``) or one time-out.
+*Consensus: bridging theory and practice*, Stanford 2014 (PreVote: 9.6); etcd's package ``raft``. A step here
+corresponds to etcd's handling of one message (``raft.Step``) or one timeout.
 
-Who hears from no leader for a while begins a new term, votes for itself, and asks all others for their votes (VOTE).
-A node votes once in a term, and only for a candidate whose log is at least as fresh as its own. Whoever has the votes
-of a majority leads in that term, and says so (APP). Who hears of a higher term follows in it; a leader steps down.
+A node that hears from no leader for a while starts a new term, votes for itself, and requests votes (VOTE). A node
+votes once per term, and only for a candidate whose log is at least as up to date as its own. A candidate with a
+majority leads that term and announces it (APP). A node that sees a higher term becomes a follower in it. Terms and
+votes are on stable storage. etcd servers enable all of these options (PreVote since 3.5):
 
-Terms and votes are on disk: a crash does not touch them. Servers of etcd have all of these on (PreVote since 3.5):
+* ``prevote``: a node starts a new term only after checking that it would get the votes (PRE_VOTE).
+* ``check_quorum``: a leader steps down if it does not hear from a majority.
+* ``lease``: a node that hears from a leader ignores vote requests, except in a leadership transfer. In etcd this comes
+  with CheckQuorum.
 
-* ``prevote``: a node asks first whether it would get the votes (PRE_VOTE), and begins a new term only then.
-* ``check_quorum``: a leader steps down that does not hear from a majority.
-* ``lease``: a node that hears from a leader ignores vote requests, unless a leader hands over to the candidate. In etcd
-  it comes with CheckQuorum.
+Properties, and the assumptions they need:
 
-What it claims, and which assumption each claim needs:
+* A term has at most one leader, and a leader has all committed entries. Needs only stable storage: nodes may crash and
+  restart, messages may be delayed, lost or duplicated, and timeouts may be arbitrarily wrong.
+* A leader is elected, and replaced after a crash. Needs timeouts that are eventually far enough apart, which is why
+  they are random: no node times out during an election, and every node gets a turn. ``early_timeouts`` bounds the
+  number of other timeouts in a run; without a bound they split votes forever.
+* Eventually one node leads a majority permanently. Needs all three options if some nodes never reach each other:
+  without ``lease`` and ``prevote`` leaders keep changing, and without ``check_quorum`` a leader that cannot commit may
+  stay.
 
-* Never two leaders in one term, and whoever leads has all that is committed. Needs the disk, and nothing else: nodes
-  may crash and come back, messages may be late, get lost or arrive twice, and time-outs may be as wrong as they like.
-* Somebody is elected, and after a crash somebody else. Needs time-outs that are apart in the end, which is what they
-  are random for: nobody times out while an election is under way, and everybody has a turn. ``early_timeouts`` are all
-  others, so many in a run; without end they split votes for ever.
-* One node leads a majority for good in the end. Needs all three options where some nodes never reach each other:
-  without ``lease`` and ``prevote`` leaders come and go, and without ``check_quorum`` one may stay that cannot commit.
-
-What is left out: the replication of logs (they may differ at first, and stay as they are), changes of members,
-heartbeats that would change nothing, and refusals that tell nothing new. A message to a full link is dropped, as etcd
-does. A leader of an older term is always told so, as in the paper; etcd does that only with CheckQuorum or PreVote,
-which its servers have.
+Not modeled: log replication (logs may differ initially, and never change), membership changes, and heartbeats or
+rejections that have no effect. A message to a full link is dropped, as in etcd. A leader of an older term is always
+notified, as in the paper; etcd does that only with CheckQuorum or PreVote, which its servers use.
 """
 
 from __future__ import annotations
@@ -69,17 +68,17 @@ from conclave.specs.proofs import ProofIn
 
 
 class Role(Enum):
-    """What a node takes itself for."""
+    """The role of a node in its term."""
 
     FOLLOWER = 0
     PRE_CANDIDATE = 1
-    """It asks whether it would be elected."""
+    """The node checks whether it would be elected."""
     CANDIDATE = 2
     LEADER = 3
 
 
 class Kind(Enum):
-    """Messages by their names in etcd, where VOTE is MsgVote."""
+    """The message type, named as in etcd: VOTE is MsgVote."""
 
     VOTE = 0
     VOTE_RESP = 1
@@ -88,7 +87,7 @@ class Kind(Enum):
     PRE_VOTE_REJECT = 4
     """MsgPreVoteResp that rejects, with the higher term."""
     APP = 5
-    """A leader speaks: MsgApp or MsgHeartbeat."""
+    """MsgApp or MsgHeartbeat from a leader."""
     APP_RESP = 6
 
 
@@ -112,7 +111,7 @@ class Raft(Election):
     spread = Param(2, "terms that nodes may be apart", least=1)
 
     Term = Counter(spread)
-    Log = Range(logs)  # a higher one is fresher, and holds all that is in a lower one
+    Log = Range(logs)  # a higher log is more up to date, and contains all lower ones
     Message = Record(kind=Kind, term=Term, log=Log)  # log: that of the sender
 
     term = Map(Election.Node, Term)
@@ -124,15 +123,15 @@ class Raft(Election):
         initial=lambda m: [Role.LEADER if m.has_leader and i == 0 else Role.FOLLOWER for i in range(m.n)],
     )
     leader = Map(Election.Node, Optional(Election.Node), initial=lambda m: 0 if m.has_leader else None)
-    voters = Map(Election.Node, Range(lambda m: m.n + 1), initial=lambda m: m.n)  # how many members vote: all
-    votes = Map(Election.Node, Set(Election.Node))  # what a candidate has got
-    was_wished = Map(Election.Node, Bool)  # it stands since the leader hands over (campaignTransfer)
+    voters = Map(Election.Node, Range(lambda m: m.n + 1), initial=lambda m: m.n)  # number of voting members: all
+    votes = Map(Election.Node, Set(Election.Node))  # the votes that a candidate has received
+    was_wished = Map(Election.Node, Bool)  # the candidacy is a leadership transfer (campaignTransfer)
     early_timeouts_left: int
     take_overs_left: int
     net = Network(
         Election.Node,
         carries=Message,
-        capacity=lambda m: m.room + min(abs(m.duplicates), 1),  # a copy finds room beside the original
+        capacity=lambda m: m.room + min(abs(m.duplicates), 1),  # a duplicate fits beside the original
         order=Election.order,
         losses=Election.losses,
         duplicates=Election.duplicates,
@@ -143,7 +142,7 @@ class Raft(Election):
         """Whoever leads at first was elected rightly."""
         return self.leader_completeness()
 
-    # What a node does by itself.
+    # Rules.
 
     @rule(fair="strong", i=Election.Node)
     def timeout(self, i: int) -> None:
@@ -220,10 +219,10 @@ class Raft(Election):
         else:
             self.tell(i, sender, Kind.APP_RESP, self.term[i])
 
-    # What a node does in the course of that.
+    # Helpers.
 
     def on_vote_request(self, i: int, candidate: int, request: Record) -> None:
-        """A node gives its vote, if it has one."""
+        """Grant the node's vote if it is still free and the candidate's log is up to date."""
         if request.term > self.term[i]:
             self.follow(i, request.term, None)
         if request.term == self.term[i] and self.is_free(i, candidate) and self.is_fresh(i, request.log):
@@ -231,7 +230,7 @@ class Raft(Election):
             self.tell(i, candidate, Kind.VOTE_RESP, request.term)
 
     def on_pre_vote_request(self, i: int, candidate: int, request: Record) -> None:
-        """A node says whether it would vote in a term that may be to come; one that is behind is told so."""
+        """Reply whether the node would vote in the proposed term. Notify a candidate whose term is stale."""
         has_vote = request.term > self.term[i] or (request.term == self.term[i] and self.is_free(i, candidate))
         if has_vote and self.is_fresh(i, request.log):
             self.tell(i, candidate, Kind.PRE_VOTE_RESP, request.term)
@@ -239,32 +238,31 @@ class Raft(Election):
             self.tell(i, candidate, Kind.PRE_VOTE_REJECT, self.term[i])
 
     def is_free(self, i: int, candidate: int) -> bool:
-        """Whether a node can give its vote of this term to a candidate."""
+        """Return whether the node can still give its vote in this term to the candidate."""
         return self.voted_for[i] == candidate or (self.voted_for[i] is None and self.leader[i] is None)
 
     def is_fresh(self, i: int, log: int) -> bool:
-        """Whether the log of a candidate is at least as fresh as that of ``i``."""
+        """Return whether a candidate's log is at least as up to date as that of ``i``."""
         return bool(log >= self.log[i])
 
     def counts(self, i: int, message: Record) -> bool:
-        """Whether an answer is a vote in the election that a node holds now."""
+        """Return whether a reply is a vote in the node's current election."""
         is_vote = message.kind == Kind.VOTE_RESP and message.term == self.term[i]
         would_vote = message.kind == Kind.PRE_VOTE_RESP and message.term >= self.term[i]
         return (self.role[i] == Role.CANDIDATE and is_vote) or (self.role[i] == Role.PRE_CANDIDATE and would_vote)
 
     def has_won(self, i: int) -> bool:
-        """Whether enough nodes have voted."""
         return self.is_quorum(i, len(self.votes[i]))
 
     def campaign(self, i: int) -> None:
-        """A node wants to lead."""
+        """Start an election, with a pre-vote if that is enabled."""
         if self.prevote and not self.is_quorum(i, 1):
             self.ask(i, Role.PRE_CANDIDATE, Kind.PRE_VOTE, self.term[i] + 1)
         else:
             self.stand(i)
 
     def stand(self, i: int) -> None:
-        """A node begins a new term and votes for itself."""
+        """Start a new term as a candidate and vote for oneself."""
         self.term[i] += 1
         self.voted_for[i] = i
         self.ask(i, Role.CANDIDATE, Kind.VOTE, self.term[i])
@@ -272,7 +270,7 @@ class Raft(Election):
             self.lead(i)
 
     def ask(self, i: int, role: Role, kind: Kind, term: int) -> None:
-        """A node asks all others for their votes."""
+        """Take on ``role`` and request a vote or pre-vote from all other nodes."""
         self.role[i] = role
         self.leader[i] = None
         self.was_wished[i] = False
@@ -280,14 +278,14 @@ class Raft(Election):
         self.tell_all(i, kind, term)
 
     def lead(self, i: int) -> None:
-        """A node has the votes of a majority."""
+        """Become the leader and announce that."""
         self.role[i] = Role.LEADER
         self.leader[i] = i
         self.votes[i].clear()
         self.tell_all(i, Kind.APP, self.term[i])
 
     def follow(self, i: int, term: int, leader: int | None) -> None:
-        """A node follows in a term; its vote is free if that is new."""
+        """Become a follower in ``term``. Entering a new term frees the node's vote."""
         if self.term[i] != term:
             self.term[i] = term
             self.voted_for[i] = None
@@ -296,7 +294,6 @@ class Raft(Election):
         self.votes[i].clear()
 
     def tell_all(self, i: int, kind: Kind, term: int) -> None:
-        """Send the same to all others."""
         for j in self.Node:
             if j != i:
                 self.tell(i, j, kind, term)
@@ -307,19 +304,19 @@ class Raft(Election):
             self.net.send(i, j, self.Message(kind=kind, term=term, log=self.log[i]))
 
     def has_room(self, i: int, j: int) -> bool:
-        """Whether the link from ``i`` to ``j`` takes one more message."""
+        """Return whether the link from ``i`` to ``j`` has capacity for another message."""
         return self.net.count(i, j) < self.room
 
     def is_quorum(self, i: int, count: int) -> bool:
-        """Whether so many votes elect, as far as a node knows."""
+        """Return whether ``count`` votes are a quorum in the view of node ``i``."""
         return count >= self.quorum if self.quorum > 0 else 2 * count > self.voters[i]
 
     def reaches_quorum(self, i: int) -> bool:
-        """Whether a node can talk to as many nodes as elect, itself included."""
+        """Return whether the node can communicate with a quorum, counting itself."""
         return self.is_quorum(i, sum(self.alive[j] and self.reaches(i, j) and self.reaches(j, i) for j in self.Node))
 
     def hears(self, i: int, leader: int) -> bool:
-        """Whether heartbeats of a leader get to a node, in time."""
+        """Return whether heartbeats from ``leader`` reach the node in time."""
         return (
             self.alive[leader]
             and self.role[leader] == Role.LEADER
@@ -328,31 +325,28 @@ class Raft(Election):
         )
 
     def is_in_lease(self, i: int) -> bool:
-        """Whether a node has heard from its leader lately."""
+        """Return whether the node has recently heard from its leader."""
         return self.lease and any(self.leader[i] == j and self.hears(i, j) for j in self.Node)
 
     def forget(self, i: int) -> None:
-        """Term, vote and log are on disk."""
+        """Reset the volatile state. Term, vote and log are on stable storage."""
         self.role[i] = Role.FOLLOWER
         self.leader[i] = None
         self.votes[i].clear()
 
-    # How the election looks from outside.
+    # Properties, and the interface to the election properties.
 
     def is_leader(self, i: int) -> bool:
-        """Whether the node leads."""
         return self.role[i] == Role.LEADER
 
     def leader_of(self, i: int) -> int | None:
-        """Who spoke to the node as a leader of its term."""
         return self.leader[i]
 
     def term_of(self, i: int) -> int:
-        """The term of the node."""
         return self.term[i]
 
     def can_elect(self) -> bool:
-        """Whether a majority is up, or as many as it takes."""
+        """Return whether a majority is up, and at least ``quorum`` nodes."""
         return self.majority_is_up() and sum(self.alive[i] for i in self.Node) >= self.quorum
 
     def leads_a_quorum(self, i: int) -> bool:
@@ -360,7 +354,7 @@ class Raft(Election):
         return self.role[i] == Role.LEADER and self.reaches_quorum(i)
 
     def logs_in_words(self) -> str:
-        """Who leads with which log, in words."""
+        """Describe the leaders and all logs."""
         leaders = ", ".join(f"node {i} leads with log {self.log[i]}" for i in self.Node if self.role[i] == Role.LEADER)
         return f"{leaders}; the logs are {', '.join(str(self.log[i]) for i in self.Node)}"
 
@@ -382,5 +376,5 @@ class Raft(Election):
         ]
         return implies(eventually_always(~faults), reduce(or_, lasts))
 
-    # Why a term has one leader, whatever n is: specs/proofs/raft.py
+    # One leader per term, for every n: specs/proofs/raft.py
     __proof__ = ProofIn("raft", globals())

@@ -3,23 +3,22 @@
 Source: D. Ongaro and J. Ousterhout, *In search of an understandable consensus algorithm*, USENIX ATC 2014, figures 2
 and 8.
 
-A leader appends entries to its log and copies them to the others. An entry is committed once a majority has it, and
-only if it is of the leader's own term; all entries before it are committed with it. A node votes only for a candidate
-whose log is at least as up to date as its own, so a new leader has every committed entry.
+A leader appends entries to its log and replicates them. An entry of the leader's own term is committed once a majority
+has it, together with all earlier entries. A node votes only for a candidate whose log is at least as up to date as its
+own, so a new leader has every committed entry.
 
-* *Leader completeness* and *state machine safety* hold whatever goes wrong: nodes may crash and restart, messages may
-  be late or arrive twice, and timeouts may expire at any time.
-* *Progress* (what a leader has written is eventually committed) needs the empty entry that a new leader appends at
-  once: entries of older terms are committed with it, never by themselves.
+* *Leader completeness* and *state machine safety* hold under all faults: nodes may crash and restart, messages may be
+  delayed or duplicated, and timeouts may expire at any time.
+* *Progress* (a leader's entries are eventually committed) needs the empty entry that a new leader appends at once:
+  entries of older terms are committed only together with it.
 
-How it is modeled: a request and its answer are one step, and a leader may send any entry at any time, also again. So a
-late or duplicated request has its effect here, too; a late answer only makes a leader commit later. There is one leader
-in a term, so the term of an entry and its place say which entry it is, and a log is the list of its terms. Once all
-nodes have the oldest committed entry, it is dropped from all logs, so that logs and terms go on without end in finitely
-many states.
+A request and its reply are one step, and a leader may send or resend any entry at any time. This covers delayed and
+duplicated requests; a delayed reply only makes a leader commit later. Since a term has one leader, term and index
+identify an entry, and a log is a list of terms. Once all nodes have the oldest committed entry, it is dropped from all
+logs, so unbounded logs and terms need only finitely many states.
 
-What is left out: snapshots, the commit index that followers learn of, and leaders that step down when they lose their
-majority. Changes of the members are in ``raft_members``.
+Not modeled: snapshots, the followers' commit index, and leaders that step down when they lose their majority.
+Membership changes are in ``raft_members``.
 """
 
 from __future__ import annotations
@@ -55,7 +54,7 @@ from conclave.language.rules import RuleKind
 
 
 class Role(Enum):
-    """What a node does in its term."""
+    """The role of a node in its term."""
 
     FOLLOWER = 0
     CANDIDATE = 1
@@ -75,7 +74,7 @@ class RaftLog(Election):
     reads = Param(False, "whether clients read from leaders")
 
     from_clients: ClassVar[tuple[str, ...]] = ("write",)
-    """Steps that clients ask for: progress is owed when they end."""
+    """The rules that stand for client requests. Progress is required once they stop."""
 
     Term = Counter(spread=terms)
     Index = Range(entries)
@@ -83,9 +82,9 @@ class RaftLog(Election):
     term = Map(Election.Node, Term)
     voted_for = Map(Election.Node, Optional(Election.Node))
     role = Map(Election.Node, Role)
-    votes = Map(Election.Node, Set(Election.Node))  # what a candidate has got
+    votes = Map(Election.Node, Set(Election.Node))  # the votes that a candidate has received
     log = Map(Election.Node, Log)
-    committed = Fifo(Term, capacity=entries)  # by any leader ever: no node knows all of it
+    committed = Fifo(Term, capacity=entries)  # history variable: the entries that any leader has committed
     overwritten = Var(Bool)
     stale_read = Var(Bool)
 
@@ -105,13 +104,13 @@ class RaftLog(Election):
         self.stand(i)
 
     def stand(self, i: int) -> None:
-        """A node begins a new term as a candidate and votes for itself."""
+        """Start a new term as a candidate and vote for oneself."""
         when(self.role[i] != Role.LEADER)
         self.enter(i, self.term[i] + 1)
         self.role[i] = Role.CANDIDATE
         self.voted_for[i] = i
         self.votes[i].add(i)
-        if self.is_quorum(i, self.votes[i]):  # where it is the only member
+        if self.is_quorum(i, self.votes[i]):  # if it is the only member
             self.lead(i)
 
     @rule(i=Election.Node, j=Election.Node)
@@ -137,18 +136,18 @@ class RaftLog(Election):
         return self.voted_for[j] is None or self.voted_for[j] == candidate
 
     def is_up_to_date(self, candidate: int, j: int) -> bool:
-        """Whether the log of a candidate is at least as up to date as that of ``j``: the last term, then the length."""
+        """Return whether the candidate's log is at least as up to date as that of ``j``: by last term, then length."""
         if len(self.log[j]) == 0 or len(self.log[candidate]) == 0:
             return len(self.log[j]) == 0
-        own, other = self.log[j][-1], self.log[candidate][-1]
-        return other > own or (other == own and len(self.log[candidate]) >= len(self.log[j]))
+        voter_term, last_term = self.log[j][-1], self.log[candidate][-1]
+        return last_term > voter_term or (last_term == voter_term and len(self.log[candidate]) >= len(self.log[j]))
 
     def is_quorum(self, i: int, nodes: Set[int] | set[int]) -> bool:
-        """Whether these nodes are enough to elect ``i``, or to commit what it has written."""
+        """Return whether ``nodes`` suffice to elect ``i`` or to commit its entries."""
         return 2 * len(nodes) > self.n
 
     def lead(self, i: int) -> None:
-        """A node is elected."""
+        """Become the leader, and append the empty entry if that is enabled."""
         self.role[i] = Role.LEADER
         self.votes[i].clear()
         if self.empty_entries:
@@ -163,13 +162,13 @@ class RaftLog(Election):
         self.append(i)
 
     def append(self, i: int) -> None:
-        """A leader writes an entry of its term."""
+        """Append an entry of the leader's term."""
         self.need_room(i)
         self.log[i].append(self.term[i])
         self.commit(i)
 
     def need_room(self, i: int) -> None:
-        """The model ends where a log gets too long."""
+        """Bound the model at a full log."""
         within(len(self.log[i]) < self.entries)
 
     @rule(i=Election.Node, j=Election.Node, k=Index)
@@ -194,11 +193,11 @@ class RaftLog(Election):
             self.step_down(j)
 
     def matches_before(self, i: int, j: int, k: int) -> bool:
-        """The consistency check: whether both logs have the same entry before place k."""
+        """Return whether both logs have the same entry before index k (the consistency check)."""
         return k == 0 or (k <= len(self.log[j]) and self.log[j][k - 1] == self.log[i][k - 1])
 
     def conflicts(self, i: int, j: int, k: int) -> bool:
-        """Whether node j has another entry at place k, which has to go with all that follow it."""
+        """Return whether ``j`` has a different entry at index k, which must be dropped with all later ones."""
         return self.log[j][k] != self.log[i][k]
 
     def cut(self, j: int, k: int) -> None:
@@ -210,7 +209,7 @@ class RaftLog(Election):
         self.log[j].append(self.log[i][k])
 
     def commit(self, i: int) -> None:
-        """A leader commits what a majority has."""
+        """Commit the entries that a majority has, and drop those that all nodes have."""
         for k in self.Index:
             if k < len(self.log[i]) and self.may_commit(i, k) and self.is_quorum(i, self.followers_with(i, k)):
                 for p in range(k + 1):
@@ -225,11 +224,11 @@ class RaftLog(Election):
                     self.drop_first(j)
 
     def may_commit(self, i: int, k: int) -> bool:
-        """Whether entry k may be committed by counting who has it: only entries of the leader's own term."""
+        """Return whether entry k may be committed by counting replicas: only if it is of the leader's own term."""
         return self.log[i][k] == self.term[i]
 
     def followers_with(self, i: int, k: int) -> set[int]:
-        """The nodes in the term of a leader that have its entry k."""
+        """Return the nodes in the leader's term that have its entry k."""
         return {
             j
             for j in self.Node
@@ -241,7 +240,7 @@ class RaftLog(Election):
         return len(self.log[j]) > 0 and self.log[j][0] == self.committed[0]
 
     def drop_first(self, j: int) -> None:
-        """Forget the oldest entry, which everybody has."""
+        """Drop the oldest entry, which all nodes have."""
         self.log[j].popleft()
 
     @rule(fair=None, i=Election.Node)
@@ -252,7 +251,7 @@ class RaftLog(Election):
         self.stale_read = len(self.committed) > 0 and not self.has_committed(i)
 
     def may_answer(self, i: int) -> bool:
-        """Whether a leader knows what is committed: once it has committed an entry of its own term."""
+        """Return whether a leader knows what is committed, which takes a committed entry of its own term."""
         return self.has_committed(i)
 
     def has_committed(self, i: int) -> bool:
@@ -262,15 +261,15 @@ class RaftLog(Election):
     # Terms.
 
     def talks(self, i: int, j: int) -> bool:
-        """Whether a request gets from ``i`` to ``j``, and the answer back."""
+        """Return whether a request can get from ``i`` to ``j``, and the reply back."""
         return i != j and self.alive[j] and self.reaches(i, j) and self.reaches(j, i)
 
     def hears_from(self, i: int, leader: int) -> bool:
-        """Whether a leader speaks to node i."""
+        """Return whether ``leader`` leads and can communicate with ``i``."""
         return self.role[leader] == Role.LEADER and self.talks(leader, i)
 
     def follows(self, j: int, i: int) -> bool:
-        """The node that is behind enters the term of the other. Whether ``j`` then does what ``i`` asks for."""
+        """Advance the node with the lower term to the higher term. Return whether ``j`` accepts requests from ``i``."""
         if self.term[i] < self.term[j]:
             self.enter(i, self.term[j])
             return False
@@ -285,12 +284,11 @@ class RaftLog(Election):
         self.step_down(i)
 
     def step_down(self, i: int) -> None:
-        """Become a follower."""
         self.role[i] = Role.FOLLOWER
         self.votes[i].clear()
 
     def forget(self, i: int) -> None:
-        """Term, vote and log are on stable storage."""
+        """Reset the volatile state. Term, vote and log are on stable storage."""
         self.step_down(i)
 
     # Properties.
@@ -336,23 +334,20 @@ class RaftLog(Election):
             self.is_alive(i) and self.is_leader(i) and len(self.log[i]) == len(self.committed) for i in self.Node
         )
 
-    # How it looks from outside.
+    # Interface to the election properties.
 
     def is_leader(self, i: int) -> bool:
-        """Whether the node leads in its term."""
         return self.role[i] == Role.LEADER
 
     def leader_of(self, i: int) -> int | None:
-        """The leader of the node's term."""
+        """Return the leader of the node's term."""
         for j in self.Node:
             if self.role[j] == Role.LEADER and self.term[j] == self.term[i]:
                 return j
         return None
 
     def term_of(self, i: int) -> int:
-        """The term of the node."""
         return self.term[i]
 
     def can_elect(self) -> bool:
-        """Whether a majority is up."""
         return self.majority_is_up()

@@ -1,26 +1,25 @@
-"""Raft whose members change: one at a time, or by joint consensus.
+"""Raft with membership changes: one member at a time, or by joint consensus.
 
 Sources: D. Ongaro and J. Ousterhout, *In search of an understandable consensus algorithm*, USENIX ATC 2014, section 6
-(joint consensus); D. Ongaro, *Consensus: bridging theory and practice*, Stanford 2014, chapter 4 (one change at a
-time), with his correction of 2015 on the mailing list raft-dev.
+(joint consensus); D. Ongaro, *Consensus: bridging theory and practice*, Stanford 2014, chapter 4 (single changes), with
+his correction of 2015 on the mailing list raft-dev.
 
-Every entry of the log says who the members are from then on, and a node uses the last entry that it has, committed or
-not. If a change adds or removes one member, each majority before it has a node in common with each majority after it.
-So no two leaders can commit different entries, provided that a leader changes members only after it has committed an
-entry of its own term, the last change included. Otherwise two leaders may each have changed the members in a way of
-their own (``models/mistakes/raft_members.py``).
+Every log entry carries a configuration, and a node uses its last one, committed or not. If a change adds or removes one
+member, every old majority intersects every new majority. So no two leaders commit different entries, provided that a
+leader changes the configuration only after it has committed the last change and an entry of its own term. Otherwise two
+leaders may make conflicting changes (``models/mistakes/raft_members.py``).
 
-With joint consensus any change is possible. An entry with both sets of members comes first. Until it is committed, and
-followed by one with the new set alone, every decision takes a majority of each.
+Joint consensus allows any change. The leader first appends an entry with both configurations. Until that is committed
+and followed by an entry with only the new configuration, every decision needs a majority of each.
 
-A leader is owed if a majority of the committed members is up. A node that has missed a committed change is no excuse.
-A change that is not committed yet is one, if it leaves no live majority: the nodes that have it already obey it.
+A leader is required if a majority of the committed members is up, even if some node has missed a committed change. No
+leader is required if an uncommitted change leaves no live majority, since the nodes that have the change obey it.
 
-By default only members stand for election. A leader that has removed itself and loses its term before that is committed
-then has the longest log and does not stand, so that nobody may ever be elected again: *no dead end* and *progress* are
-unknown. With ``removed_stand`` such a node stands, and they hold.
+By default only members become candidates. A leader that removes itself and loses its term before committing that has
+the longest log but cannot be a candidate, so no node may ever be elected again: *no dead end* and *progress* are
+unknown. With ``removed_stand`` such a node becomes a candidate, and they hold.
 
-What is left out: as in ``raft_log``; a new member gets the log while it is a member, or before that as a learner.
+The omissions are those of ``raft_log``. A new member receives the log as a member, or beforehand as a learner.
 """
 
 from __future__ import annotations
@@ -48,7 +47,7 @@ from conclave.models.raft_log import RaftLog, Role
 
 
 def is_majority_up(m: Election, members: Set[int]) -> bool:
-    """Whether more than half of these nodes are up, one of which has links to the others."""
+    """Return whether some live member has links to a live majority of ``members``, counting itself."""
     return any(
         i in members
         and m.alive[i]
@@ -77,7 +76,7 @@ class RaftMembers(RaftLog):
     config = Map(Election.Node, Fifo(Members, capacity=RaftLog.entries))  # who is a member after each entry
 
     def members_of(self, i: int) -> Set[int]:
-        """The members as a node knows them."""
+        """Return the node's current configuration."""
         return self.config[i][-1] if len(self.config[i]) > 0 else self.first[i]
 
     @rule(fair=None, i=Election.Node, k=Election.Node)
@@ -96,7 +95,7 @@ class RaftMembers(RaftLog):
         return self.members_of(i) == (settled[-1] if len(settled) > 0 else self.first[i])
 
     def change_to(self, i: int, members: Set[int]) -> None:
-        """A leader writes who the members are from now on."""
+        """Append an entry with a new, non-empty configuration."""
         when(len(members) > 0)
         self.write_entry(i, members)
 
@@ -130,17 +129,16 @@ class RaftMembers(RaftLog):
         super().stand(i)
 
     def talks(self, i: int, j: int) -> bool:
-        """A node speaks to the members that it knows of, and to learners."""
+        """Restrict communication to the members that ``i`` knows of, and to learners."""
         return (j in self.members_of(i) or self.learners) and super().talks(i, j)
 
     def can_elect(self) -> bool:
-        """Whether a majority is up of the committed members, and of the new ones while a change is under way."""
+        """Return whether a majority of the committed members is up, and of the new members during a change."""
         return any(is_informed(self, i) for i in self.Node) and all(
             is_majority_up(self, self.members_of(i)) for i in self.Node if is_informed(self, i)
         )
 
     def leads(self, i: int) -> bool:
-        """Whether node i leads."""
         return self.is_leader(i)
 
     @temporal(otherwise="leaders come and go forever")
@@ -157,7 +155,7 @@ class RaftJoint(RaftMembers):
 
     from_clients = ("write", "begin_change")
 
-    old = Map(Election.Node, Fifo(RaftMembers.Members, capacity=RaftLog.entries))  # who has to agree, too
+    old = Map(Election.Node, Fifo(RaftMembers.Members, capacity=RaftLog.entries))  # the old configuration of each entry
     old_first = Map(
         Election.Node, RaftMembers.Members, initial=lambda m: set(range(min(m.members, m.n)))
     )  # before its log begins
@@ -165,7 +163,7 @@ class RaftJoint(RaftMembers):
     change = None  # type: ignore[assignment]
 
     def old_of(self, i: int) -> Set[int]:
-        """The members whose majority is needed, too: the same ones, unless a change is under way."""
+        """Return the old configuration, whose majority is also needed. Outside a change it equals the current one."""
         return self.old[i][-1] if len(self.old[i]) > 0 else self.old_first[i]
 
     @rule(fair=None, i=Election.Node, k=Election.Node, other=Election.Node)

@@ -1,15 +1,14 @@
-"""Raft's randomized time-outs, in ticks: how often are votes split?
+"""Raft's randomized timeouts, in ticks: how often are votes split?
 
 D. Ongaro, J. Ousterhout, *In search of an understandable consensus algorithm*, USENIX ATC 2014, section 5.2. Every
-server draws a time-out. Whose time-out ends first votes for itself and asks all others for their votes. A request takes
-a tick at least, and ``latency`` ticks at most. Who has not voted when its own time-out ends stands, too. If nobody has
-more than half of the votes in the end, all draw again.
+server chooses a random timeout. A server that has not voted when its timeout expires votes for itself and requests the
+votes of the others. A request takes 1 to ``latency`` ticks. If no candidate gets a majority, all choose again.
 
-What matters is ``width`` / ``latency``: time-outs of 150 to 300 ms where a request takes 10 ms at most are ``width=15
+Only the ratio ``width`` / ``latency`` matters: timeouts of 150 to 300 ms with requests of at most 10 ms are ``width=15
 latency=1``, or more finely ``width=30 latency=2``. With three servers and the slowest network, votes are split if all
-time-outs end within ``latency`` ticks, which has probability ((W - L) ((L + 1)³ - L³) + L³) / W³.
+timeouts expire within ``latency`` ticks, which has probability ((W - L) ((L + 1)³ - L³) + L³) / W³.
 
-The rest of Raft is in ``raft``; here nobody goes down, and all are up to date.
+The rest of Raft is in ``raft``. Here no server crashes, and all logs are up to date.
 """
 
 from __future__ import annotations
@@ -31,7 +30,7 @@ class RaftTimeouts(Model):
     drawn = Map(Node, Bool)
     timeout = Timer(Node, most=width)
     vote = Map(Node, Optional(Node))
-    request = Timer(Node, most=latency)  # of a candidate; when it has run out, all have got it
+    request = Timer(Node, most=latency)  # of a candidate; at 0 it has reached all servers
 
     @rule(i=Node, ticks=Uniform(Range(1, width + 1)), prompt=True)
     def draw(self, i: int, ticks: int) -> None:
@@ -60,7 +59,7 @@ class RaftTimeouts(Model):
         self.follow(i, candidate)
 
     def follow(self, i: int, candidate: int) -> None:
-        """A server votes for a candidate, unless it has voted."""
+        """Vote for a candidate, unless the server has already voted."""
         when(self.vote[candidate] == candidate and self.vote[i] is None)
         self.vote[i] = candidate
         self.timeout[i] = 0
@@ -75,5 +74,5 @@ class RaftTimeouts(Model):
             self.request[i] = 0
 
     def is_decided(self) -> bool:
-        """Whether somebody has more than half of the votes."""
+        """Return whether some candidate has a majority."""
         return any(2 * sum(self.vote[i] == candidate for i in self.Node) > self.n for candidate in self.Node)

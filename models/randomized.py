@@ -1,31 +1,30 @@
-"""Randomized election on a complete network, in rounds: everybody draws a number, and the highest wins.
+"""Randomized election on a complete network: in each round all nodes choose a random number, and the highest wins.
 
-As commonly told, without a single source; breaking symmetry by tossing coins goes back to A. Itai and M. Rodeh,
-*Symmetry breaking in distributed networks*, FOCS 1981. In each round every node draws a number from 1 to ``numbers``
-and tells it to all others. A node that has heard from everybody knows the outcome: the holder of the highest number
-leads, or, where several hold it, all draw again. Nobody needs to announce anything.
+The algorithm is folklore; symmetry breaking by coin tosses goes back to A. Itai and M. Rodeh, *Symmetry breaking in
+distributed networks*, FOCS 1981. In each round every node chooses a number from 1 to ``numbers`` and broadcasts it. A
+node that has all numbers knows the outcome: the holder of the highest number leads, or after a tie all choose again. No
+announcement is needed.
 
-The nodes are alike but for the links by which they know each other. A node can be one round ahead of another, never
-two, since it needs a number of everybody for every round. So messages carry their round modulo ``rounds``, two are
-enough, and a number of the next round waits on its link until the node is there.
+Nodes are symmetric, and tell each other apart only by their links. A node can be at most one round ahead of another,
+since each round needs a number from every node. So messages carry their round modulo ``rounds`` (two suffice), and a
+number of the next round waits on its link until the receiver reaches that round.
 
-It assumes that nobody goes down, and links that lose and double nothing. They need not keep order. Then
+The algorithm assumes no crashes, loss or duplication. Messages may be reordered. Then
 
-* there is never more than one leader, and whenever the election ends, all agree on it;
-* it ends with probability 1, but not in every run: ties may follow each other for ever. A round decides with
-  probability n · Σ ((v - 1) / K)^(n - 1) / K over v = 1, ..., K, where K is ``numbers``: 1/2 for n = K = 2, 3/8 for
-  n = 3, K = 2.
+* there is at most one leader, and all nodes agree on it when the election ends;
+* the election ends with probability 1, but not in every run, since ties may repeat forever. A round decides with
+  probability n · Σ ((v - 1) / K)^(n - 1) / K over v = 1, ..., K, where K is ``numbers``: 1/2 for n = K = 2, 3/8 for n =
+  3, K = 2.
 
-What breaks it:
+Without the assumptions,
 
-* a crash or a lost message: everybody waits for a number that does not come. A leader that goes down is not replaced,
-  and the others go on following it;
-* a restart: the node has forgotten what it drew, and draws anew in a round in which others have counted its first
-  number. From three numbers on there may be two leaders;
-* a message that arrives twice: with two round numbers, the copy of a number is taken for one of the next round, and
-  blocks the link; if messages overtake each other, it may be counted in the round after that, and there may be two
-  leaders. With ``rounds=3`` old copies are told from new numbers as long as links keep order; if they do not, a copy
-  may be of any age, and no bounded count will do.
+* a crash or a lost message makes the nodes wait forever for a number. A crashed leader is not replaced, and the others
+  keep following it;
+* a restarted node chooses again in a round in which others have counted its first number. With three or more numbers
+  there may be two leaders;
+* with ``rounds=2``, a duplicate is mistaken for a number of the next round and blocks the link. With reordering it may
+  be counted in the round after that, which can yield two leaders. ``rounds=3`` identifies old duplicates on FIFO links.
+  With reordering a duplicate may be of any age, so no bounded round number suffices.
 """
 
 from __future__ import annotations
@@ -37,7 +36,7 @@ from conclave.specs.proofs import ProofIn
 
 
 class Status(Enum):
-    """What a node does in a round."""
+    """The role of a node in a round."""
 
     DRAWING = 0
     COUNTING = 1
@@ -59,7 +58,7 @@ class Randomized(Election):
 
     status = Map(Election.Node, Status)
     round = Map(Election.Node, Round)
-    heard = Map(Election.Node, Map(Election.Node, Range(numbers + 1)))  # what others have drawn; 0: not known yet
+    heard = Map(Election.Node, Map(Election.Node, Range(numbers + 1)))  # each node's number; 0: not yet known
     leader = Map(Election.Node, Optional(Election.Node))
     net = Network(
         Election.Node,
@@ -77,7 +76,7 @@ class Randomized(Election):
         self.tell(i, number)
 
     def tell(self, i: int, number: int) -> None:
-        """A number has been drawn: all others are to know it."""
+        """Record the chosen number and broadcast it."""
         self.status[i] = Status.COUNTING
         self.heard[i][i] = number
         for j in self.Node:
@@ -99,7 +98,7 @@ class Randomized(Election):
         return self.status[i] == Status.DRAWING or self.status[i] == Status.COUNTING
 
     def count(self, i: int) -> None:
-        """Once all numbers are known, the highest leads, if there is one such."""
+        """Once all numbers are known, elect the holder of the highest, or start the next round after a tie."""
         if all(self.heard[i][j] > 0 for j in self.Node):
             for j in self.Node:
                 if all(k == j or self.heard[i][j] > self.heard[i][k] for k in self.Node):
@@ -109,12 +108,12 @@ class Randomized(Election):
                 self.round[i] = (self.round[i] + 1) % self.rounds
             else:
                 self.status[i] = Status.LEADER if self.leader[i] == i else Status.FOLLOWER
-                self.round[i] = 0  # says nothing any more
+                self.round[i] = 0  # the round no longer matters
             for j in self.Node:
                 self.heard[i][j] = 0
 
     def forget(self, i: int) -> None:
-        """A node that comes back begins anew."""
+        """Reset the node: all of its state is volatile."""
         self.status[i] = Status.DRAWING
         self.round[i] = 0
         self.leader[i] = None
@@ -122,12 +121,10 @@ class Randomized(Election):
             self.heard[i][j] = 0
 
     def is_leader(self, i: int) -> bool:
-        """Whether the node has drawn the highest number."""
         return self.status[i] == Status.LEADER
 
     def leader_of(self, i: int) -> int | None:
-        """Who has drawn the highest number, as far as the node has counted."""
         return self.leader[i]
 
-    # Why there is one leader, whatever n is: specs/proofs/randomized.py
+    # Uniqueness for every n: specs/proofs/randomized.py
     __proof__ = ProofIn("randomized", globals())

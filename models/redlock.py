@@ -1,21 +1,20 @@
-"""Redlock: a lock over several stores that know nothing of each other.
+"""Redlock: a lock over several independent stores.
 
 Sources: *Distributed locks with Redis*, in the documentation of Redis; M. Kleppmann, *How to do distributed locking*,
-2016; S. Sanfilippo's answer, *Is Redlock safe?*, 2016.
+2016; S. Sanfilippo's reply, *Is Redlock safe?*, 2016.
 
-A node sets a key in one store after the other, where there is none yet. Every key expires. Who has set more than half
-of them leads, until the first of them may expire, counted from before it was set. Who cannot get so many removes its
-keys and tries again later.
+A node sets an expiring key in each store that has none, one store at a time. With a majority of the keys it leads until
+the first one may expire, counted from before it was set. Otherwise it removes its keys and retries later.
 
-What it claims, and which assumption each claim needs:
+Properties, and the assumptions they need:
 
-* Never two leaders. Needs stores whose clocks never jump, and that have their keys on disk: else a store gives its key
-  away that a leader still counts on. Clocks may drift apart by as much as ``margin`` while a lock lasts.
-* Somebody leads. Needs luck: each of three nodes may set one key of three, again and again. That is what the random
-  delays are for with which nodes try again in practice. The same may happen to two nodes while a store is down.
+* There are never two leaders. Needs stores whose clocks never jump and whose keys are on stable storage; otherwise a
+  store gives away a key that a leader relies on. Clocks may drift apart by up to ``margin`` while a lock is held.
+* Some node leads. This is not guaranteed: three nodes may each get one of three keys infinitely often, as may two nodes
+  while a store is down. In practice, random retry delays make that unlikely.
 
-What is left out: leaders that unlock, or make their lock last longer. A node asks the stores one by one and gets each
-answer within a tick, unless it stands still. There are no fencing tokens; what that means is told by ``lease.py``.
+Not modeled: leaders that unlock or extend their lock. Each store replies within a tick, unless the node is paused.
+There are no fencing tokens; ``lease.py`` shows the consequences.
 """
 
 from __future__ import annotations
@@ -54,7 +53,7 @@ class Redlock(Election):
     holder = Map(Store, Optional(Election.Node))
     key = Timer(Store, most=duration)  # 0: it has expired
     locked = Map(Election.Node, Set(Store))
-    validity = Timer(Election.Node, most=duration)  # what is left of it, from the first store on
+    validity = Timer(Election.Node, most=duration)  # time left, counted from locking the first store
     jumps_left: int
 
     @rule(i=Election.Node, s=Store, prompt=True)
@@ -89,11 +88,10 @@ class Redlock(Election):
         self.key[s] = 0
 
     def is_majority(self, count: int) -> bool:
-        """Whether so many stores are more than half."""
         return 2 * count > self.stores
 
     def forget(self, i: int) -> None:
-        """All that a node knows is in its memory."""
+        """Reset the node: all of its state is volatile."""
         self.locked[i].clear()
         self.validity[i] = 0
 
@@ -102,14 +100,13 @@ class Redlock(Election):
         return self.validity[i] > self.margin and self.is_majority(len(self.locked[i]))
 
     def leader_of(self, i: int) -> int | None:
-        """Oneself or nobody: nodes hear nothing of each other."""
+        """Return ``i`` or None: nodes do not communicate with each other."""
         return i if self.is_leader(i) else None
 
     def announces(self) -> bool:
-        """A leader tells nobody."""
         return False
 
-    # Why there is one leader, whatever n is: conclave run redlock --engine every-n --property uniqueness
+    # Uniqueness for every n: conclave run redlock --engine every-n --property uniqueness
 
     @lemma
     def locks_last(self) -> bool:

@@ -1,30 +1,27 @@
-"""Election on a ring, with the list of live nodes.
+"""Election on a ring, by a message that collects the list of live nodes.
 
-Sources: G. Le Lann, *Distributed systems: towards a formal approach*, IFIP Congress 1977, for elections on a ring; the
-form with a list is that of A. Tanenbaum and M. van Steen, *Distributed Systems*.
+Sources: G. Le Lann, *Distributed systems: towards a formal approach*, IFIP Congress 1977, for elections on a ring; A.
+Tanenbaum and M. van Steen, *Distributed Systems*, for the form with a list.
 
-Node i knows who comes after it: i + 1, i + 2 and so on, around the ring. Who finds the leader gone sends ELECTION with
-a list of nothing but itself to its successor, skipping successors that are down. Everyone adds itself to the list and
-passes the message on. A node that finds itself on the list already knows that the message has been all around: it
-announces the highest on the list by COORDINATOR, which goes round once and is then taken off. Several nodes may do so
-at once; all lists are the same in the end, and so is the result. One election takes 2n messages, n for each round.
+Node i knows its successors i + 1, i + 2 and so on. A node that finds the leader down sends ELECTION, listing only
+itself, to its first live successor. Each node adds itself to the list and forwards the message. A node that is already
+listed knows that the message has completed the ring, and announces the highest listed node with COORDINATOR, which goes
+around once. Concurrent elections collect the same list and have the same result. An election takes 2n messages. The
+order of the list is irrelevant, so the model uses a set.
 
-The order of the list means nothing, so that here it is a set.
+The algorithm assumes no message loss and a perfect failure detector, so that no live node is skipped.
 
-What it assumes: no messages are lost, and every node knows at once who is down, so that nobody is skipped by mistake.
-What it claims, and what fails without which assumption:
+Properties, and the assumptions they need:
 
-* Never two live leaders, and nobody leads below a live node: as long as nodes that go down stay down, and nobody is
-  skipped by mistake.
-* In the end all agree on one live leader: under the same conditions, and if nobody goes down who has just been sent a
-  message, or holds one. It goes down with the node, and who started that election waits for ever, unless
-  ``time_outs`` lets it start again once no message is on its way any more. The same holds for messages lost.
-* A node on the list may go down before it is announced, so that a dead leader is announced. That is noticed, and there
-  is another election. A node that comes back is worse off: the result of an election that missed it may come by after
-  that of its own, and is believed.
-* Textbooks say that the message comes back to "the process that started it all", which knows it by its own number on
-  the list. Read literally, ``removal=starter``, nobody takes it off the ring when that one is down, and it goes round
-  for ever. Here, whoever is on the list does.
+* There are never two live leaders, and no leader is below a live node. Needs crash-stop nodes and no wrong suspicions.
+* Eventually all nodes agree on a live leader. Also needs that no node crashes while a message is in transit to it or
+  held by it. Such a message is lost, and after any loss the initiator waits forever, unless ``time_outs`` lets it start
+  over once no message is in transit.
+* A listed node may crash before it is announced. The others notice that and hold another election. A restart is worse:
+  the result of an election that missed the restarted node may arrive after that of its own, and is accepted.
+* Textbooks say that the message returns to "the process that started it all", which recognizes its own number on the
+  list. Taken literally (``removal=starter``), the message circles forever if that process is down. By default any
+  listed node removes it.
 """
 
 from __future__ import annotations
@@ -38,28 +35,28 @@ from conclave.specs.proofs import ProofIn
 
 
 class Beginning(Enum):
-    """What the nodes know at first."""
+    """The initial knowledge of the nodes."""
 
     NOBODY = 0
-    """Nobody leads, and every node may find that out."""
+    """There is no leader, and any node may notice that."""
     LEADER = 1
     """The highest node leads, and all know it."""
     FAILED_LEADER = 2
-    """The highest node led, as all know, and has just gone down."""
+    """All nodes follow the highest node, which has just crashed."""
 
 
 class Kind(Enum):
-    """Messages that look for the leader, and messages that tell who it is."""
+    """The message type: ELECTION collects the live nodes, and COORDINATOR announces the result."""
 
     ELECTION = 0
     COORDINATOR = 1
 
 
 class Removal(Enum):
-    """Who takes a message off the ring, ELECTION to announce the result, COORDINATOR for good."""
+    """The node that takes a message off the ring."""
 
     LISTED = 0
-    """The first whom it comes to for the second time."""
+    """The first node that the message reaches for the second time."""
     STARTER = 1
     """Only the node that held the election."""
 
@@ -75,8 +72,8 @@ class Ring(Election):
     Message = Record(
         kind=Kind,
         leader=Optional(Election.Node),  # in COORDINATOR only
-        passed=Set(Election.Node),  # the list of those whom it has come by
-        starter=Range(lambda m: m.n if m.removal == Removal.STARTER else 1),  # where it matters
+        passed=Set(Election.Node),  # the nodes that the message has visited
+        starter=Range(lambda m: m.n if m.removal == Removal.STARTER else 1),  # used only with removal=starter
     )
 
     alive = Map(
@@ -105,15 +102,15 @@ class Ring(Election):
     )
 
     def has_bound(self) -> bool:
-        """Whether the messages on their way are bounded: faults are, and none goes round for ever."""
+        """Return whether the number of messages in transit is bounded: faults are, and no message circles forever."""
         faults = (self.crashes, self.restarts, self.wrong_suspicions)
         return all(bound != UNLIMITED for bound in faults) and (self.removal == Removal.LISTED or self.crashes == 0)
 
     def room(self) -> int:
-        """How many messages one link holds: one for every election that may be under way.
+        """Return the capacity of a link: one message for every election that may be in progress.
 
-        Every node holds one, and each fault that is no crash may add one; each of these may announce somebody who is
-        down to all others, so that they hold another one, once for each crash. A cut does both, for every node.
+        Every node holds one election, and each fault other than a crash may add one. Once per crash, each of these may
+        announce a crashed node, so that all others hold another. A cut has both effects, for every node.
         """
         cuts = sum(max(bound, 0) for bound in (self.partitions, self.broken_links, self.cut_links))
         cuts += int(self.links == Topology.ANY)
@@ -122,14 +119,14 @@ class Ring(Election):
         return elections * (1 + ((max(self.crashes, 0) + cuts) * (self.n - 1) if self.has_bound() else 0))
 
     def check_parameters(self) -> None:
-        """Initiators must be nodes, and duplicates, which go round like all messages, bounded."""
+        """Check that initiators are nodes, and that duplicates are bounded, since they circle like any message."""
         if self.duplicates == UNLIMITED:
             raise UsageError("duplicates=unlimited would fill the ring with copies: give a number")
         for i in self.initiators:
             if not 0 <= i < self.n:
                 raise UsageError(f"initiators: there is no node {i} (nodes are numbered from 0 to {self.n - 1})")
 
-    # What a node does by itself.
+    # Rules.
 
     @rule(i=Election.Node)
     def notice(self, i: int) -> None:
@@ -164,13 +161,13 @@ class Ring(Election):
             self.pass_on(i, message)
 
     def has_come_round(self, i: int, message: Record) -> bool:
-        """Whether the node is to take the message off the ring."""
+        """Return whether the node should take the message off the ring."""
         return message.starter == i if self.removal == Removal.STARTER else i in message.passed
 
-    # What a node does in the course of that.
+    # Helpers.
 
     def start(self, i: int) -> None:
-        """Hold an election; if the leader was taken for dead by mistake, that is over now."""
+        """Hold an election, and drop any wrong suspicion of the old leader."""
         leader = self.leader[i]
         self.leader[i] = None
         self.waiting[i] = True
@@ -179,27 +176,26 @@ class Ring(Election):
             self.suspected[i][leader] = False
 
     def join(self, i: int, message: Record) -> None:
-        """Pass ELECTION on. A node that is alone has the result already."""
+        """Forward ELECTION. A node that has no live successor concludes the election itself."""
         if not self.pass_on(i, message):
             self.conclude(i, message)
 
     def conclude(self, i: int, message: Record) -> None:
-        """ELECTION has been all around: announce the highest on the list."""
+        """Announce the highest listed node, after ELECTION has completed the ring."""
         highest = self.highest(i, message)
         self.follow(i, highest)
         self.pass_on(i, self.Message(kind=Kind.COORDINATOR, leader=highest, starter=message.starter))
 
     def highest(self, i: int, message: Record) -> int:
-        """The highest on the list, which the node itself is on."""
+        """Return the highest listed node, counting ``i``."""
         return max(j for j in self.Node if j == i or j in message.passed)
 
     def follow(self, i: int, leader: int) -> None:
-        """Believe in a new leader."""
         self.waiting[i] = False
         self.leader[i] = leader
 
     def pass_on(self, i: int, message: Record) -> bool:
-        """Add oneself to the list and send the message to the next node that is up; False if there is none."""
+        """Add ``i`` to the list and send the message to the next live node. Return False if there is none."""
         for k in range(1, self.n):
             j = (i + k) % self.n
             if not self.suspects(i, j):
@@ -216,26 +212,23 @@ class Ring(Election):
                 return True
         return False
 
-    # What a crash costs.
+    # Crash and restart.
 
     def forget(self, i: int) -> None:
-        """A node that goes down keeps nothing; when it comes back, it knows no leader."""
+        """Reset the node: all of its state is volatile."""
         self.waiting[i] = False
         self.leader[i] = None
 
-    # How it looks from outside.
+    # Interface to the election properties.
 
     def is_leader(self, i: int) -> bool:
-        """A node leads when it hears that it does."""
         return self.leader[i] == i
 
     def leader_of(self, i: int) -> int | None:
-        """Who was announced last."""
         return self.leader[i]
 
     def is_rightful(self, i: int) -> bool:
-        """No higher node is up."""
         return not any(j > i and self.is_alive(j) for j in self.Node)
 
-    # Why there is one leader, whatever n is: specs/proofs/ring.py
+    # Uniqueness for every n: specs/proofs/ring.py
     __proof__ = ProofIn("ring", globals())

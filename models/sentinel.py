@@ -1,23 +1,23 @@
-"""Redis Sentinel: sentinels elect one of them to replace a primary that does not answer.
+"""Redis Sentinel: the sentinels elect one of themselves to replace an unresponsive primary.
 
-Source: ``src/sentinel.c`` of Redis 7.0. Lines of its log are named in parentheses below.
+Source: ``src/sentinel.c`` of Redis 7.0. Its log lines are quoted in parentheses.
 
-A sentinel that gets no answer from the primary holds it for down (+sdown). If ``quorum`` of them do, it begins a new
-epoch, votes for itself and asks for votes. Each sentinel votes once in an epoch, for the first
-that asks. The one with the votes of a majority, and of at least ``quorum``, promotes a replica. The address of the new
-primary spreads with the epoch as its version, and the highest version wins.
+A sentinel that gets no reply from the primary considers it down (+sdown). If ``quorum`` sentinels agree, it starts a
+new epoch, votes for itself and requests votes. Each sentinel votes once per epoch, for the first requester. A candidate
+with a majority, and at least ``quorum`` votes, promotes a replica. The new primary's address spreads with the epoch as
+its version, and the highest version wins.
 
-What it claims, and which assumption each claim needs:
+Properties, and the assumptions they need:
 
-* Never two elected sentinels in one epoch. Needs failovers that are voted on: one that an operator asks for takes no
-  votes, so that two at once may be elected in the same epoch (``manual_failovers``).
-* Never two primaries. Needs a primary that is gone for good. One that was paused takes writes beside the new one until
-  a sentinel makes it a replica (``naps``).
-* A primary that is gone is eventually replaced, while a majority of the sentinels is up. Needs sentinels that do not
-  stand at the same time again and again, which is what their delays are random for (``rivals``).
+* At most one sentinel is elected per epoch. Needs every failover to be voted on: a manual one takes no votes, so two
+  may be elected in the same epoch (``manual_failovers``).
+* There are never two primaries. Needs the old primary to be permanently down. A paused one accepts writes beside the
+  new one until a sentinel demotes it (``naps``).
+* A failed primary is eventually replaced while a majority of the sentinels is up. Needs candidacies not to collide
+  infinitely often, which is why their delays are random (``rivals``).
 
-What is left out: which replica is fit for a promotion, the delay between two attempts, and sentinels that do not act
-for a while after a pause (TILT). Sentinels know at once whether others hold the primary for down. Epochs never end.
+Not modeled: the choice of a suitable replica, the delay between attempts, and the inactivity after a pause (TILT).
+Sentinels know at once whether others consider the primary down. Epochs are unbounded counters.
 """
 
 from __future__ import annotations
@@ -48,7 +48,7 @@ from conclave.specs.proofs import ProofIn
 
 
 class Phase(Enum):
-    """What a sentinel does about a failover."""
+    """The progress of a sentinel through a failover."""
 
     WATCH = 0
     CANDIDATE = 1
@@ -56,7 +56,7 @@ class Phase(Enum):
 
 
 class Kind(Enum):
-    """What sentinels say in an election."""
+    """The message type."""
 
     ASK = 0
     VOTE = 1
@@ -85,16 +85,16 @@ class Sentinel(Election):
     naps_now = Map(Server, Bool)
     is_primary = Map(Server, Bool, initial=lambda m: [k == 0 for k in range(m.servers)])
 
-    # What a sentinel keeps on disk.
+    # On stable storage.
     epoch = Map(Election.Node, Epoch)
     voted_in = Map(Election.Node, Epoch)
     voted_for = Map(Election.Node, Optional(Election.Node))
     primary = Map(Election.Node, Server)
-    version = Map(Election.Node, Epoch)  # the epoch in which that one was promoted
+    version = Map(Election.Node, Epoch)  # the epoch in which that primary was promoted
 
-    is_down = Map(Election.Node, Bool)  # whether the sentinel holds the primary for down
+    is_down = Map(Election.Node, Bool)  # whether the sentinel considers the primary down
     phase = Map(Election.Node, Phase)
-    failover_epoch = Map(Election.Node, Epoch)  # the one that it stands in; others may begin in the meantime
+    failover_epoch = Map(Election.Node, Epoch)  # the epoch of its candidacy; later ones may begin meanwhile
     votes = Map(Election.Node, Set(Election.Node))
     Message = Record(kind=Kind, epoch=Epoch, candidate=Optional(Election.Node))
     net = Network(
@@ -128,7 +128,6 @@ class Sentinel(Election):
         self.naps_now[k] = False
 
     def answers(self, k: int) -> bool:
-        """Whether a server answers."""
         return self.runs[k] and not self.naps_now[k]
 
     @rule(i=Election.Node)
@@ -155,7 +154,7 @@ class Sentinel(Election):
         self.stand(i)
 
     def stand(self, i: int) -> None:
-        """A sentinel begins an epoch, since enough of them hold the primary for down (+odown)."""
+        """Become a candidate in a new epoch, if enough sentinels consider the primary down (+odown)."""
         when(self.phase[i] == Phase.WATCH and self.is_down[i])
         agreeing = {j for j in self.Node if i == j or (self.talks(i, j) and self.is_down[j])}
         when(len(agreeing) >= self.quorum)
@@ -174,7 +173,7 @@ class Sentinel(Election):
         self.voted_for[i] = i
 
     def tell(self, i: int, j: int, kind: Kind, epoch: int, candidate: int | None) -> None:
-        """Send a message, unless there is one in transit: sentinels ask again and again."""
+        """Send a message, unless one is in transit: sentinels repeat their requests anyway."""
         if self.net.count(i, j) == 0:
             self.net.send(i, j, self.Message(kind=kind, epoch=epoch, candidate=candidate))
 
@@ -296,7 +295,7 @@ class Sentinel(Election):
         return i != j and self.alive[j] and self.reaches(i, j) and self.reaches(j, i)
 
     def forget(self, i: int) -> None:
-        """Epochs, votes and the primary are on disk."""
+        """Reset the volatile state. Epochs, votes and the primary are on stable storage."""
         self.is_down[i] = False
         self.end(i)
 
@@ -313,7 +312,7 @@ class Sentinel(Election):
         return always_eventually(Sentinel.has_primary)
 
     def has_primary(self) -> bool:
-        """Whether a primary answers, or none can be put in its place."""
+        """Return whether a primary responds, or no failover is possible."""
         answering = sum(self.answers(k) for k in self.Server)
         up = sum(self.alive[i] for i in self.Node)
         return (
@@ -324,20 +323,17 @@ class Sentinel(Election):
         )
 
     def is_leader(self, i: int) -> bool:
-        """Whether the sentinel is elected."""
         return self.phase[i] == Phase.ELECTED
 
     def leader_of(self, i: int) -> int | None:
-        """Oneself or nobody."""
         return i if self.phase[i] == Phase.ELECTED else None
 
     def term_of(self, i: int) -> int:
-        """The epoch in which the sentinel stands."""
         return self.failover_epoch[i]
 
     def announces(self) -> bool:
-        """The elected sentinel tells the others of the primary alone."""
+        """Return False: the elected sentinel announces only the new primary, not itself."""
         return False
 
-    # Why one sentinel is elected in an epoch, whatever n is: specs/proofs/sentinel.py
+    # One elected sentinel per epoch, for every n: specs/proofs/sentinel.py
     __proof__ = ProofIn("sentinel", globals())

@@ -1,33 +1,33 @@
 """ZooKeeper's Fast Leader Election, as in version 3.8.
 
-Source: Apache ZooKeeper 3.8, ``FastLeaderElection``, ``Vote`` and ``QuorumPeer``; the names of what notifications carry
-are those of its log.
+Source: Apache ZooKeeper 3.8, ``FastLeaderElection``, ``Vote`` and ``QuorumPeer``. The fields of a notification are
+named as in its log.
 
-A server that looks for a leader begins a round, votes for itself, and notifies all others. It adopts every better vote
-that it hears of (the later epoch, then the longer log, then the higher server), and notifies all again. Once a majority
-votes as it does, it waits for a better vote, and then leads or follows. Who has a leader answers those who look; they
-follow that leader, too, if a majority does, and if it says so itself. Rounds of such answers may differ: what counts is
-the epoch, in which only one leader ever serves.
+A LOOKING server starts a round, votes for itself, and notifies all others. It adopts every better vote that it receives
+(by epoch, then log length, then server number) and notifies all again. Once a majority shares its vote, it waits
+briefly for a better one, and then leads or follows. A server that has a leader replies to LOOKING servers, which join
+that leader if a majority follows it and the leader confirms. These replies may be from different rounds; only the epoch
+matters, since each epoch has one leader.
 
-What comes after an election is one step here (``serve``): a leader with a majority of followers begins an epoch, and
-brings their logs up to date. It gives up if a follower knows more than itself, or if it has no majority in time.
+Everything after the election is one step (``serve``): a leader with a majority of followers starts an epoch and
+synchronizes their logs. It steps down if a follower has a newer log, or if it gets no majority in time.
 
-What it claims, and which assumption each claim needs:
+Properties, and the assumptions they need:
 
-* Never do two leaders serve in one epoch, and no follower knows more than its leader. Needs the disk (``disk=false``),
-  and nothing else: notifications may be late or get lost, and time-outs may be wrong.
-* In the end all follow one leader, and whoever comes back joins them. Needs time-outs that are right in the end: here
-  they go off when nothing is on its way any more, or when a live server is taken for dead. Where some links never work,
-  a majority still finds a leader, but who does not reach it looks for one for ever.
-* The final wait (``final_wait``) saves rounds; no claim rests on it.
+* At most one leader serves per epoch, and no follower is ahead of its leader. Needs only stable storage (see
+  ``disk=false``): notifications may be delayed or lost, and timeouts may be wrong.
+* Eventually all servers follow one leader, including restarted ones. Needs eventually accurate timeouts: here they
+  expire when nothing is in transit, or on a wrong suspicion. If some links never work, a majority still finds a leader,
+  but a server that cannot reach it keeps looking forever.
+* The final wait (``final_wait``) saves rounds; no property depends on it.
 
-The newest notification to a server that is down waits for it. So who comes back may hear of an election that is over.
+The newest notification to a crashed server is delivered after its restart, so it may hear of a finished election.
 
-With ``detailed``, servers do all that is seen in the logs of real ones, too: a vote counts for its own server only once
-that has heard its own notification; who asks while something changes may be told what was, or half of what is.
+With ``detailed``, the model also shows behavior seen in real logs: a server counts its own vote only after receiving
+its own notification, and a reply sent during a change may report the old state, or a mix of old and new.
 
-What differs from ZooKeeper: a link that is full loses what is on its way to the newest notification (a sender keeps
-only the newest in its queue); logs grow by epochs alone; there are no observers, weights, or changes of members.
+Differences from ZooKeeper: a full link drops its contents in favor of the newest notification (a real sender queues
+only the newest); logs grow only by epochs; there are no observers, weights or membership changes.
 """
 
 from __future__ import annotations
@@ -55,11 +55,11 @@ from conclave import (
 from conclave.errors import UsageError
 
 Heard = Any
-"""For each server, what it has heard from each."""
+"""The type of a table that holds, for each server, the last notification from each other server."""
 
 
 class State(Enum):
-    """What a server does, as its notifications say."""
+    """The state of a server, as reported in its notifications."""
 
     LOOKING = 0
     FOLLOWING = 1
@@ -84,7 +84,7 @@ class Zookeeper(Election):
     Vote = Record(leader=Election.Node, zxid=Zxid, epoch=Epoch)
     Notification = Record(state=State, leader=Election.Node, round=Round, zxid=Zxid, epoch=Epoch)
 
-    # On disk.
+    # On stable storage.
     epoch = Map(Election.Node, Epoch, initial=lambda m: int(m.led))
     zxid = Map(Election.Node, Zxid, initial=lambda m: m.zxids or 0)
 
@@ -92,10 +92,10 @@ class Zookeeper(Election):
     round = Map(Election.Node, Round, initial=lambda m: int(m.led))  # 0: has not begun to look
     vote = Map(Election.Node, Vote, initial=lambda m: m.Vote(leader=m.n - 1, epoch=1) if m.led else m.Vote())
     votes = Map(Election.Node, Map(Election.Node, Optional(Notification)))  # the last ones of this round
-    leaders = Map(Election.Node, Map(Election.Node, Optional(Notification)))  # the last ones of who has a leader
-    told = Map(Election.Node, Map(Election.Node, Optional(Notification)))  # the last ones to others
-    before = Map(Election.Node, Optional(Notification))  # what was said of the leader before the last one
-    waiting = Map(Election.Node, Bool)  # a majority votes alike: will a better vote come?
+    leaders = Map(Election.Node, Map(Election.Node, Optional(Notification)))  # the last ones from servers with a leader
+    told = Map(Election.Node, Map(Election.Node, Optional(Notification)))  # the last ones sent to each server
+    before = Map(Election.Node, Optional(Notification))  # the notification about the previous leader
+    waiting = Map(Election.Node, Bool)  # in the final wait for a better vote
     serving = Map(Election.Node, Bool, initial=lambda m: [m.first_state(i) == State.LEADING for i in m.Node])
     net = Network(
         Election.Node,
@@ -107,13 +107,12 @@ class Zookeeper(Election):
     )
 
     def first_state(self, i: int) -> State:
-        """What a server does at first."""
         if not self.led:
             return State.LOOKING
         return State.LEADING if i == self.n - 1 else State.FOLLOWING
 
     def check_parameters(self) -> None:
-        """Every server has a log."""
+        """Check that ``zxids`` gives a log length for every server."""
         if self.zxids and (len(self.zxids) != self.n or min(self.zxids) < 0):
             example = ",".join(str(i % 2) for i in self.Node)
             raise UsageError(
@@ -185,41 +184,41 @@ class Zookeeper(Election):
                 self.settle(i)
 
     def listens(self, i: int, note: Record) -> bool:
-        """In the final wait nothing counts but a better vote, and that ends it first (``reconsider``)."""
+        """Return whether the server handles ``note``. In the final wait, a better vote waits for ``reconsider``."""
         when(not self.waiting[i] or not self.beats(note, self.vote[i]))
         return not self.waiting[i]
 
     def enter(self, i: int, later: int) -> None:
-        """Join in a later round, of which no votes are known."""
+        """Join a later round, and discard the votes of the current one."""
         self.round[i] = later
         if self.detailed:
-            self.broadcast(i)  # who asks just now is told the old vote
+            self.broadcast(i)  # a concurrent request gets the old vote
         self.forget_votes(i)
 
     def count(self, i: int, voter: int, note: Record) -> None:
-        """Note a vote. Once a majority votes like ``i``, the final wait begins."""
+        """Record a vote. Once a majority shares the vote of ``i``, start the final wait."""
         self.votes[i][voter] = note
         self.waiting[i] = self.is_majority(self.supporters(i, self.votes, self.note(i)))
 
     def joins_this_round(self, i: int, note: Record) -> bool:
-        """Whether a majority of this round has the same leader. Those who follow may name different epochs."""
-        alike = sum(self.agrees(self.votes[i][j], note) or self.names(self.votes[i][j], note) for j in self.Node)
-        return bool(note.round == self.round[i] and self.is_majority(alike) and self.is_led(i, self.votes, note))
+        """Return whether a majority of this round has the same leader. Followers may report different epochs."""
+        agreeing = sum(self.agrees(self.votes[i][j], note) or self.names(self.votes[i][j], note) for j in self.Node)
+        return bool(note.round == self.round[i] and self.is_majority(agreeing) and self.is_led(i, self.votes, note))
 
     def names(self, a: Record | None, b: Record) -> bool:
-        """Whether a server has a leader, and the same as another."""
+        """Return whether ``a`` comes from a server with a leader, and names the same leader as ``b``."""
         return bool(a is not None and a.state != State.LOOKING and a.leader == b.leader)
 
     def joins(self, i: int, heard: Heard, note: Record) -> bool:
-        """Whether a majority has the same leader, and that says that it leads."""
+        """Return whether a majority has the same leader, and that leader has confirmed it."""
         return self.is_majority(self.supporters(i, heard, note)) and self.is_led(i, heard, note)
 
     def supporters(self, i: int, heard: Heard, note: Record) -> int:
-        """How many servers have told ``i`` the same as ``note``."""
+        """Return how many servers have sent ``i`` a notification that agrees with ``note``."""
         return sum(self.agrees(heard[i][j], note) for j in self.Node)
 
     def agrees(self, a: Record | None, b: Record) -> bool:
-        """Whether two votes are equal; of servers that have a leader, only leader and epoch count."""
+        """Return whether two votes are equal. For servers that have a leader, only leader and epoch count."""
         if a is None:
             return False
         if a.state == State.LOOKING or b.state == State.LOOKING:
@@ -227,19 +226,19 @@ class Zookeeper(Election):
         return bool(a.leader == b.leader and a.epoch == b.epoch)
 
     def is_led(self, i: int, heard: Heard, note: Record) -> bool:
-        """Whether the leader has said that it leads; to lead itself, a server has to be in the same round."""
+        """Return whether the leader has confirmed that it leads. A server itself leads only in the same round."""
         if note.leader == i:
             return bool(note.round == self.round[i])
         leader = heard[i][note.leader]
         return leader is not None and leader.state == State.LEADING
 
     def propose(self, i: int, vote: Record) -> None:
-        """Vote, and tell all."""
+        """Adopt a vote and broadcast it."""
         self.vote[i] = vote
         self.broadcast(i)
 
     def settle(self, i: int) -> None:
-        """The election is over."""
+        """End the election: lead or follow, according to the server's vote."""
         self.state[i] = State.LEADING if self.vote[i].leader == i else State.FOLLOWING
         self.forget_others(i)
 
@@ -283,36 +282,35 @@ class Zookeeper(Election):
         return any(self.follows(j, i) and self.is_newer(self.own(j), self.own(i)) for j in self.Node)
 
     def follows(self, j: int, i: int) -> bool:
-        """Whether ``j`` is connected to ``i`` as its leader, which is not so if that has begun to look since."""
-        is_told = self.state[j] == State.FOLLOWING and self.vote[j].leader == i and not self.suspects(i, j)
-        return is_told and (not self.detailed or self.round[j] == self.round[i])
+        """Return whether ``j`` is connected to ``i`` as a follower, and ``i`` has not started a new round since."""
+        is_follower = self.state[j] == State.FOLLOWING and self.vote[j].leader == i and not self.suspects(i, j)
+        return is_follower and (not self.detailed or self.round[j] == self.round[i])
 
-    # Time-outs.
+    # Timeouts.
 
     def is_quiet(self) -> bool:
-        """No notification is on its way."""
+        """Return whether no notification is in transit."""
         return all(self.net.count(i, j) == 0 for i in self.Node for j in self.Node)
 
     def is_calm(self) -> bool:
-        """Nor is anybody in the final wait, which is the shortest time-out."""
+        """Return whether the network is quiet and no server is in the final wait, which is the shortest timeout."""
         return self.is_quiet() and not any(self.waiting[i] for i in self.Node)
 
     # Votes.
 
     def is_majority(self, servers: int) -> bool:
-        """More than half of all servers."""
         return 2 * servers > self.n
 
     def own(self, i: int) -> Record:
-        """The vote of a server for itself."""
+        """Return the server's vote for itself."""
         return self.Vote(leader=i, zxid=self.zxid[i], epoch=self.epoch[i])
 
     def voted(self, note: Record) -> Record:
-        """The vote that a notification tells."""
+        """Return the vote that a notification carries."""
         return self.Vote(leader=note.leader, zxid=note.zxid, epoch=note.epoch)
 
     def beats(self, a: Record, b: Record) -> bool:
-        """Whether a vote is better than another: the newer log, then the higher server."""
+        """Return whether vote ``a`` is better than ``b``: by log, then by server number."""
         return self.is_newer(a, b) or (not self.is_newer(b, a) and a.leader > b.leader)
 
     def is_newer(self, a: Record, b: Record) -> bool:
@@ -320,20 +318,18 @@ class Zookeeper(Election):
         return bool(a.epoch > b.epoch or (a.epoch == b.epoch and a.zxid > b.zxid))
 
     def broadcast(self, i: int) -> None:
-        """Notify all."""
         for j in self.Node:
             self.tell(i, j)
 
     def note(self, i: int) -> Record:
-        """What a server says of its vote, or of its leader."""
+        """Return the notification that reports the server's current state and vote."""
         return self.noted(self.state[i], self.vote[i], self.round[i], self.vote[i].epoch)
 
     def noted(self, state: State, vote: Record, round: int, epoch: int) -> Record:
-        """A notification, from what it says."""
         return self.Notification(state=state, leader=vote.leader, round=round, zxid=vote.zxid, epoch=epoch)
 
     def tell(self, i: int, j: int) -> None:
-        """Notify a server, which may be the same."""
+        """Send the current notification to ``j``, which may be ``i`` itself."""
         if i == j and not self.detailed:
             self.count(i, i, self.note(i))
         else:
@@ -342,7 +338,7 @@ class Zookeeper(Election):
                 self.tell_amid_changes(i, j, self.state[i], self.before[i])
 
     def tell_amid_changes(self, i: int, j: int, state: State, old: Record | None) -> None:
-        """A server notes late who its leader is, and which epoch that has begun."""
+        """Send the stale notifications that occur because a server records its new leader and epoch late."""
         if old is not None and self.epoch[i] <= self.vote[i].epoch:
             self.send(i, j, self.noted(state, old, old.round, old.epoch))
         for epoch in self.Epoch:
@@ -350,17 +346,17 @@ class Zookeeper(Election):
                 self.send(i, j, self.noted(state, self.vote[i], self.round[i], epoch))
 
     def send(self, i: int, j: int, note: Record) -> None:
-        """Put a notification on its way; a full link keeps the newest only."""
+        """Send a notification. A full link keeps only the newest one."""
         if i != j and (self.restarts == UNLIMITED or (self.restarts != 0 and self.restarts_left > 0)):
             self.told[i][j] = note
         if self.net.count(i, j) == self.room:
             self.net.drop(i, j)
         self.net.send(i, j, note)
 
-    # A crash, and a restart.
+    # Crash and restart.
 
     def forget(self, i: int) -> None:
-        """The log is on disk, all else is lost."""
+        """Reset the volatile state. Only the log is on stable storage."""
         self.state[i] = State.LOOKING
         self.round[i] = 0
         self.vote[i] = self.Vote()
@@ -373,19 +369,18 @@ class Zookeeper(Election):
             self.zxid[i] = 0
 
     def forget_others(self, i: int) -> None:
-        """What others have said is of no use any more."""
+        """Discard all received notifications, and end the final wait."""
         self.waiting[i] = False
         self.forget_votes(i)
         for j in self.Node:
             self.leaders[i][j] = None
 
     def forget_votes(self, i: int) -> None:
-        """No votes of this round are known."""
         for j in self.Node:
             self.votes[i][j] = None
 
     def wake(self, i: int) -> None:
-        """All others say again what they said to it last: they do not know whether it has arrived."""
+        """Make all servers resend their last notification to ``i``, since they cannot know whether it arrived."""
         for j in self.Node:
             note = self.told[j][i]
             if note is not None:
@@ -395,23 +390,21 @@ class Zookeeper(Election):
                 for k in self.Node:
                     self.told[j][k] = None  # never needed again
 
-    # From outside.
+    # Properties, and the interface to the election properties.
 
     def is_leader(self, i: int) -> bool:
-        """A majority has begun its epoch. Others may be LEADING for a while, and find no majority."""
+        """Return whether a majority has joined the server's epoch. Others may be LEADING without a majority."""
         return self.serving[i]
 
     def leader_of(self, i: int) -> int | None:
-        """Whom the server follows."""
         leader: int = self.vote[i].leader
         return None if self.state[i] == State.LOOKING or (leader == i and not self.serving[i]) else leader
 
     def term_of(self, i: int) -> int:
-        """Leaders of different epochs may coexist until the old one notices."""
+        """Return the epoch. Leaders of different epochs may coexist until the old one notices."""
         return self.epoch[i]
 
     def can_elect(self) -> bool:
-        """A majority is up."""
         return self.majority_is_up()
 
     @invariant
@@ -419,7 +412,7 @@ class Zookeeper(Election):
         """No follower has a newer log than its leader. All that comes after an election rests on that."""
         return not any(self.state[i] == State.LEADING and self.is_behind(i) for i in self.Node)
 
-    # Why there is one leader in an epoch, whatever n is: conclave run zookeeper --engine every-n --property uniqueness
+    # One leader per epoch, for every n: conclave run zookeeper --engine every-n --property uniqueness
 
     @lemma
     def a_majority_knows_the_epoch(self) -> bool:

@@ -1,0 +1,1 @@
+"""The properties that every election shares (``election.py``), and proofs for the shipped models (``proofs/``)."""

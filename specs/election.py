@@ -149,18 +149,18 @@ def no_dead_end(m: Election) -> Formula:
 
 
 def provided_faults_stop(m: Election, claim: Formula) -> Formula | LeftOut:
-    """The claim, restricted to runs with finitely many faults if the model allows infinitely many.
+    """Restrict ``claim`` to runs with finitely many faults, if the model allows infinitely many.
 
     Wrong suspicions do not count as faults here.
     """
     if forgets_nothing(m):
         return left_out("a network that may lose, duplicate and reorder any number of messages may lose all of them")
-    endless = [
+    unbounded = [
         rule.name
         for rule in m.rules
         if rule.kind is RuleKind.FAULT and rule.name != "suspect_wrongly" and not rule.is_bounded
     ]
-    return implies(eventually_always(~step(*endless)), claim) if endless else claim
+    return implies(eventually_always(~step(*unbounded)), claim) if unbounded else claim
 
 
 def leader_crashes(m: Election) -> Formula:
@@ -174,19 +174,19 @@ def leads(m: Election, i: int) -> bool:
 
 
 def who_follows_whom(m: Election) -> str:
-    """Whom the nodes follow, in words: "node 0 is down; node 1 leads; node 2 knows of no leader"."""
+    """Describe whom the nodes follow: "node 0 is down; node 1 leads; node 2 knows of no leader"."""
     nodes_by_belief: dict[tuple[str, str], list[int]] = {}
     for i in m.Node:
         nodes_by_belief.setdefault(belief(m, i), []).append(i)
-    told = []
-    for (one, several), nodes in nodes_by_belief.items():
-        *others, last = nodes
-        told.append(f"nodes {', '.join(map(str, others))} and {last} {several}" if others else f"node {last} {one}")
-    return "; ".join(told)
+    clauses = []
+    for (singular, plural), nodes in nodes_by_belief.items():
+        *rest, last = nodes
+        clauses.append(f"nodes {', '.join(map(str, rest))} and {last} {plural}" if rest else f"node {last} {singular}")
+    return "; ".join(clauses)
 
 
 def belief(m: Election, i: int) -> tuple[str, str]:
-    """Whom node ``i`` follows, in words: for one node, and for several."""
+    """Describe whom node ``i`` follows, as a verb phrase in the singular and in the plural."""
     if not m.is_alive(i):
         return "is down", "are down"
     if m.is_leader(i):
@@ -197,7 +197,7 @@ def belief(m: Election, i: int) -> tuple[str, str]:
     if leader is None:
         return "knows of no leader", "know of no leader"
     if leader not in m.Node:
-        place = position_of(type(m).leader_of)
-        raise ModelMistake(f"leader_of({i}) is {leader}, which is no node", "return None for nobody", place)
+        position = position_of(type(m).leader_of)
+        raise ModelMistake(f"leader_of({i}) is {leader}, which is no node", "return None for nobody", position)
     state = ", which is down" if not m.is_alive(leader) else "" if m.is_leader(leader) else ", which does not lead"
     return f"follows node {leader}{state}", f"follow node {leader}{state}"

@@ -1,1 +1,3 @@
-"""Mistakes that real systems have made, one file for each system: classes derived from the shipped models."""
+"""Bugs of real systems, each as a subclass of a shipped model. There is one file per algorithm; start with
+``raft.py``.
+"""

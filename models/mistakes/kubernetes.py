@@ -1,4 +1,4 @@
-"""Mistakes that have been made with Kubernetes' leader election."""
+"""Known bugs in uses of Kubernetes' leader election."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Mistakes that have been made with elections by numbered files."""
+"""Known bugs in elections by numbered files."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Mistakes that have been made with leases."""
+"""Known bugs in uses of leases."""
 
 from __future__ import annotations
 

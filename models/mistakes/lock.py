@@ -1,4 +1,4 @@
-"""Mistakes that have been made with elections by a lock."""
+"""Known bugs in elections by a lock."""
 
 from __future__ import annotations
 

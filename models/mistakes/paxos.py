@@ -1,4 +1,4 @@
-"""Mistakes that are made with Paxos."""
+"""Known bugs in implementations of Paxos."""
 
 from __future__ import annotations
 

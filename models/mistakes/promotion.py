@@ -1,4 +1,4 @@
-"""Mistakes that have been made when a replica was promoted."""
+"""Known bugs in database failover."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Mistakes that have been made with Raft's election."""
+"""Known bugs in implementations of Raft's election."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Mistakes that have been made with Raft's log."""
+"""Known bugs in implementations of Raft's log replication."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Mistakes that have been made when the members of a Raft cluster change."""
+"""Known bugs in Raft's membership changes."""
 
 from __future__ import annotations
 
@@ -71,7 +71,7 @@ class RemovedDisturbs(RaftMembers):
     where = {"n": 3, "members": 2, "early_timeouts": 0, "empty_entries": False}
 
     lease = Param(False, "nodes heed every vote request")
-    # Nodes 0 and 1 have removed node 2. The entry is gone, since no log may stay behind while terms go on without end.
+    # Nodes 0 and 1 have removed node 2. The entry is omitted, since no log may lag while terms grow without bound.
     first = Map(Election.Node, RaftMembers.Members, initial=[{0, 1}, {0, 1}, {0, 1, 2}])
     role = Map(Election.Node, Role, initial=[Role.LEADER, Role.FOLLOWER, Role.FOLLOWER])
 

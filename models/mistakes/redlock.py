@@ -1,4 +1,4 @@
-"""Mistakes that have been made with Redlock."""
+"""Known bugs in uses of Redlock."""
 
 from __future__ import annotations
 

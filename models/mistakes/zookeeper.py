@@ -1,4 +1,4 @@
-"""Mistakes that have been made with ZooKeeper's election."""
+"""Known bugs in ZooKeeper's election."""
 
 from __future__ import annotations
 

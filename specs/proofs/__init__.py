@@ -1,7 +1,8 @@
-"""Why the shipped algorithms are right for every number of nodes: their lemmas and measures, a file for each model.
+"""Lemmas and ranking functions that prove the shipped models for every number of nodes.
 
-A file here has one class, ``Proof``, that continues the body of the model's class. It cannot derive from the model,
-which has to hand the lemmas on to its own subclasses: only type checkers take the model for its base.
+Each model has one file with one class, ``Proof``, which continues the body of the model's class (see ``ProofIn``).
+``Proof`` cannot derive from the model, because the model's own subclasses must inherit the lemmas; only type checkers
+see the model as its base. ``ring.py`` is a short example.
 """
 
 from __future__ import annotations
@@ -13,14 +14,15 @@ from types import FunctionType
 from typing import Any
 
 ENDS = ("termination", "agreement", "no stuck state")
-"""What follows from the way in which elections end."""
+"""The properties that follow from the termination argument of an election."""
 
 
 @dataclass(frozen=True)
 class ProofIn:
-    """In the body of a model's class: the methods of the proof in ``file`` are its own.
+    """A marker in a model's class body that adds the methods of a ``Proof`` class to the model.
 
-    names: those of the model's module. The methods read these, so that a copy of a model is proved with its own enums.
+    file: the name of the proof's module in this package.
+    names: the globals of the model's module. The methods use them, so a copy of a model is proved with its own enums.
     """
 
     file: str
@@ -29,10 +31,10 @@ class ProofIn:
     def __set_name__(self, model: type, _: str) -> None:
         module = import_module(f"{__name__}.{self.file}")
         names = {**self.names, **vars(module)}
-        for name, written in vars(module.Proof).items():
-            if isinstance(written, FunctionType) and not name.startswith("__") and name not in vars(model):
-                method = FunctionType(written.__code__, names, name, written.__defaults__)
+        for name, member in vars(module.Proof).items():
+            if isinstance(member, FunctionType) and not name.startswith("__") and name not in vars(model):
+                method = FunctionType(member.__code__, names, name, member.__defaults__)
                 method.__module__, method.__qualname__ = model.__module__, f"{model.__qualname__}.{name}"
-                method.__annotations__ = written.__annotations__
-                vars(method).update(vars(written))
+                method.__annotations__ = member.__annotations__
+                vars(method).update(vars(member))
                 setattr(model, name, method)

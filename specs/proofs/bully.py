@@ -1,4 +1,4 @@
-"""Why every election ends if nothing fails, whatever n is.
+"""Proof that a Bully election without faults terminates, for every n.
 
 ``conclave run bully --engine every-n --property termination``
 """
@@ -19,7 +19,7 @@ else:
 class Proof(Bully):
     """The rest of the class in ``models/bully.py``."""
 
-    # The ranking function, the most important measure first:
+    # The lexicographic ranking function, most significant measure first.
 
     @measure(in_order=True)
     def elections_left(self, j: int, i: int) -> int:
@@ -44,10 +44,10 @@ class Proof(Bully):
         return self.on_the_way(i, j, Kind.COORDINATOR)
 
     def on_the_way(self, i: int, j: int, kind: Kind) -> int:
-        """How many messages of a kind are on their way from i to j."""
+        """Return the number of messages of a kind in transit from i to j."""
         return sum(message == kind for message in self.net.between(i, j))
 
-    # Why there is something left to do until all follow the highest node:
+    # Lemmas: some step is enabled until all nodes follow the highest one.
 
     @lemma(proves=ENDS)
     def nobody_is_down(self) -> bool:

@@ -1,4 +1,4 @@
-"""Why every election ends, whatever n is.
+"""Proof that Chang and Roberts' election terminates, for every n.
 
 ``conclave run chang-roberts --engine every-n --property termination``
 """
@@ -19,7 +19,7 @@ else:
 class Proof(ChangRoberts):
     """The rest of the class in ``models/chang_roberts.py``."""
 
-    # The ranking function, the most important measure first:
+    # The lexicographic ranking function, most significant measure first.
 
     @measure
     def has_yet_to_stand(self, i: int) -> bool:
@@ -36,7 +36,7 @@ class Proof(ChangRoberts):
             for message in self.net.between(source, target)
         )
 
-    # Why there is something left to do until a node leads:
+    # Lemmas: some step is enabled until a node leads.
 
     @lemma(proves=ENDS)
     def messages_go_to_the_next(self) -> bool:
@@ -110,7 +110,7 @@ class Proof(ChangRoberts):
             if self.leader[i] is not None or any(message < 0 for j in self.Node for message in self.net.between(i, j))
         )
 
-    # Why no other node leads:
+    # Lemmas: no other node leads.
 
     @lemma(proves=ENDS)
     def only_smaller_ones_let_it_pass(self) -> bool:

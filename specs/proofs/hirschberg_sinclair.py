@@ -1,4 +1,4 @@
-"""Why there is one leader, whatever n is.
+"""Proof that Hirschberg and Sinclair's election has at most one leader, for every n.
 
 ``conclave run hirschberg-sinclair --engine every-n --property uniqueness``
 """
@@ -77,5 +77,4 @@ class Proof(HirschbergSinclair):
         return all(self.leader[i] is None or self.is_largest(self.leader[i]) for i in self.Node)
 
     def is_largest(self, identity: int | None) -> bool:
-        """Whether no identity is larger."""
         return identity is not None and all(self.identity[i] <= identity for i in self.Node)

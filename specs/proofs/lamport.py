@@ -1,4 +1,4 @@
-"""Why there is one leader, whatever n is.
+"""Proof that the election by Lamport clocks has at most one live leader, for every n.
 
 ``conclave run lamport --engine every-n --property uniqueness``
 """
@@ -44,15 +44,14 @@ class Proof(Lamport):
         return all(self.hope[i] == i for i in self.Node if self.status[i] == Status.CANDIDATE)
 
     def is_candidate(self, i: int) -> bool:
-        """Whether a live node is a candidate."""
         return self.alive[i] and self.status[i] == Status.CANDIDATE
 
     def has_to_wait(self, i: int, j: int) -> bool:
-        """Whether ``j`` has yet to hear of the claim of ``i``, or has sent an answer that ends its candidacy."""
-        is_asked = any(
+        """Return whether the claim of ``i`` is in transit to ``j``, or a reply that ends its candidacy is."""
+        has_request = any(
             message.kind == Kind.CANDIDATE and message.time == self.stamp[i] for message in self.net.between(i, j)
         )
-        return is_asked or any(
+        return has_request or any(
             (message.kind == Kind.OBJECTION and self.beats(message.time, j, self.stamp[i], i))
             or (message.kind == Kind.INCUMBENT and message.time >= self.stamp[i])
             for message in self.net.between(j, i)

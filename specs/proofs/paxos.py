@@ -1,4 +1,4 @@
-"""Why only one value is chosen, whatever n is.
+"""Proof that Paxos chooses at most one value, for every n.
 
 ``conclave run paxos --engine every-n --property "one value"``
 """
@@ -146,7 +146,7 @@ class Proof(Paxos):
         )
 
     def is_in(self, vote: Record | None, round: int, proposer: int) -> bool:
-        """Whether a vote is one in a ballot."""
+        """Return whether ``vote`` was cast in the given ballot."""
         return vote is not None and vote.round == round and vote.node == proposer
 
     def has_voted(self, i: int, round: int, proposer: int, value: int) -> bool:
@@ -162,13 +162,15 @@ class Proof(Paxos):
         )
 
     def is_earlier(self, vote: Record | None, round: int, proposer: int) -> bool:
-        """Whether there is no vote, or one that was cast in a lower ballot."""
+        """Return whether ``vote`` is None or was cast in a lower ballot."""
         return vote is None or (
             self.is_before(vote.round, vote.node, round, proposer) and vote in ever(self.vote[vote.node])
         )
 
     def has_promised(self, i: int, round: int, proposer: int, latest: Record | None) -> bool:
-        """Whether a node votes in no ballot below one any more, and has cast no vote there that is later than one."""
+        """Return whether ``i`` has promised this ballot or a higher one, with no vote below it later than
+        ``latest``.
+        """
         return not self.is_above(round, proposer, i) and all(
             not self.is_later(vote, latest)
             for vote in ever(self.vote[i])

@@ -1,4 +1,4 @@
-"""Why a term has one leader, whatever n is.
+"""Proof that Raft has at most one leader per term, for every n.
 
 ``conclave run raft --engine every-n``
 """
@@ -77,9 +77,8 @@ class Proof(Raft):
         )
 
     def votes_of(self, i: int) -> Iterable[Record]:
-        """All votes that a node has ever given, each with its term."""
+        """Return all votes that a node has ever cast, each with its term."""
         return ever(self.term[i], self.voted_for[i])
 
     def has_voted(self, i: int, term: int, candidate: int) -> bool:
-        """Whether a node has ever voted for a candidate in a term."""
         return any(vote.term == term and vote.voted_for == candidate for vote in self.votes_of(i))

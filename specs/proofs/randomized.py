@@ -1,4 +1,4 @@
-"""Why there is one leader, whatever n is.
+"""Proof that the randomized election has at most one leader, for every n.
 
 ``conclave run randomized --engine every-n --property uniqueness``
 """
@@ -19,13 +19,13 @@ class Proof(Randomized):
     """The rest of the class in ``models/randomized.py``."""
 
     def hears(self, j: int, i: int, number: int) -> bool:
-        """Whether j counts this number for i in its round: it has heard it, or will."""
+        """Return whether j has received, or will receive, this number from i in its current round."""
         return self.heard[j][i] == number or any(
             draw.round == self.round[j] and draw.number == number for draw in self.net.between(i, j)
         )
 
     def is_ahead(self, i: int, j: int) -> bool:
-        """Whether i has left the round of j: what it has drawn there is all that j hears of it."""
+        """Return whether i has left the round of j, so that j gets only the number that i chose in that round."""
         return self.round[i] != self.round[j] and any(self.hears(j, i, number) for number in self.Number)
 
     @lemma
@@ -131,7 +131,7 @@ class Proof(Randomized):
         )
 
     def will_hear(self, j: int, i: int, round: int, number: int) -> bool:
-        """Whether a number that i has drawn in a later round is on its way to j."""
+        """Return whether a number that i chose in a later round is in transit to j."""
         return any(draw.round == round and draw.number == number for draw in self.net.between(i, j))
 
     @lemma

@@ -1,4 +1,4 @@
-"""Why there is one leader, whatever n is.
+"""Proof that the ring election has at most one live leader, for every n.
 
 ``conclave run ring --engine every-n --property uniqueness``
 """
@@ -52,9 +52,9 @@ class Proof(Ring):
         return all(self.leader[i] is None or self.is_highest(self.leader[i]) for i in self.Node)
 
     def is_highest(self, i: int | None) -> bool:
-        """Whether a node is there, and no live one above it."""
+        """Return whether ``i`` is a node, and no higher node is live."""
         return i is not None and self.is_rightful(i)
 
     def nodes_between(self, i: int, j: int) -> int:
-        """How many nodes a message comes by on its way from ``i`` to ``j``; from a node to itself, all others."""
+        """Return how many nodes a message passes between ``i`` and ``j``: all others if they are equal."""
         return (j - i - 1) % self.n

@@ -1,4 +1,4 @@
-"""Why one sentinel is elected in an epoch, whatever n is.
+"""Proof that at most one sentinel is elected per epoch, for every n.
 
 ``conclave run sentinel --engine every-n --property uniqueness``
 """
@@ -66,11 +66,10 @@ class Proof(Sentinel):
         )
 
     def votes_of(self, i: int) -> Iterable[Record]:
-        """All votes that a sentinel has ever given, each with its epoch."""
+        """Return all votes that a sentinel has ever cast, each with its epoch."""
         return ever(self.voted_in[i], self.voted_for[i])
 
     def has_voted(self, i: int, epoch: int, candidate: int) -> bool:
-        """Whether a sentinel has ever voted for a candidate in an epoch."""
         return any(vote.voted_in == epoch and vote.voted_for == candidate for vote in self.votes_of(i))
 
     @lemma(proves="one primary")
