@@ -41,24 +41,30 @@ def main() -> int:
             print(f"{checker.name} is left out: {checker.missing()} is not installed", file=sys.stderr)
         else:
             checkers.append(checker)
-    lines = [line for line in LINES if args.only in line.name and (not args.guard or line.name in RECORDED)]
+    lines = [
+        benchmark
+        for benchmark in LINES
+        if args.only in benchmark.name and (not args.guard or benchmark.name in RECORDED)
+    ]
     try:
         for conclave in (conclave for conclave in conclaves if conclave in checkers):
             conclave.ask(WARM_UP)
         print(f"{page.machine()}. {'; '.join(dict.fromkeys(checker.version() for checker in checkers))}.\n")
         print(page.head("model", *(checker.name for checker in checkers)), flush=True)
         results = []
-        for line in lines:
-            results.append(_measure(line, checkers, args.repeat))
-            print(page.row(line.name, *(_times(checker.name, results[-1]) for checker in checkers)), flush=True)
+        for benchmark in lines:
+            results.append(_measure(benchmark, checkers, args.repeat))
+            print(page.row(benchmark.name, *(_times(checker.name, results[-1]) for checker in checkers)), flush=True)
     except Failed as failure:
         print(failure, file=sys.stderr)
         return 1
     print("\n" + page.head("model", "states", "transitions", "states, SPIN reduced", "memory, Conclave", "SPIN"))
-    for line, result in zip(lines, results, strict=True):
+    for benchmark, result in zip(lines, results, strict=True):
         reduced = page.count(result["SPIN reduced"].states) if "SPIN reduced" in result else "–"
         memory = [page.megabytes(result[name].memory) if name in result else "–" for name in ("Conclave", "SPIN")]
-        print(page.row(line.name, page.count(line.states), page.count(line.transitions), reduced, *memory))
+        print(
+            page.row(benchmark.name, page.count(benchmark.states), page.count(benchmark.transitions), reduced, *memory)
+        )
     return 1 if args.guard and any(map(_is_slow, lines, results)) else 0
 
 
@@ -78,25 +84,25 @@ def _arguments() -> argparse.Namespace:
     args = parser.parse_args()
     if args.repeat < 1:
         parser.error("--repeat must be at least 1")
-    if not any(args.only in line.name for line in LINES):
-        parser.error(f"--only {args.only}: the models are {'; '.join(line.name for line in LINES)}")
+    if not any(args.only in benchmark.name for benchmark in LINES):
+        parser.error(f"--only {args.only}: the models are {'; '.join(benchmark.name for benchmark in LINES)}")
     return args
 
 
-def _measure(line: Line, checkers: Sequence[Checker], rounds: int) -> Results:
+def _measure(benchmark: Line, checkers: Sequence[Checker], rounds: int) -> Results:
     samples: dict[str, list[Measured]] = {}
     for _ in range(rounds):
         for checker in checkers:
             if sum(sample.seconds for sample in samples.get(checker.name, ())) < ENOUGH:
                 with tempfile.TemporaryDirectory() as directory:
-                    if (measured := checker.check(line, Path(directory))) is not None:
+                    if (measured := checker.check(benchmark, Path(directory))) is not None:
                         samples.setdefault(checker.name, []).append(measured)
     return {name: _median(values) for name, values in samples.items()}
 
 
 def _median(samples: Sequence[Measured]) -> Measured:
-    seconds, busy = median(sample.seconds for sample in samples), median(sample.busy for sample in samples)
-    return Measured(samples[0].states, seconds, busy, median_low(sample.memory for sample in samples))
+    seconds, cpu_time = median(sample.seconds for sample in samples), median(sample.busy for sample in samples)
+    return Measured(samples[0].states, seconds, cpu_time, median_low(sample.memory for sample in samples))
 
 
 def _times(name: str, results: Results) -> str:
@@ -110,15 +116,15 @@ def _times(name: str, results: Results) -> str:
     return f"{page.seconds(measured.seconds)}, {ratios[0]}x ({ratios[1]}x)"
 
 
-def _is_slow(line: Line, results: Results) -> bool:
+def _is_slow(benchmark: Line, results: Results) -> bool:
     if "SPIN" not in results:
         return False
     if os.getloadavg()[0] > 1.5 * (os.cpu_count() or 1):
         print("the machine is too busy to tell how fast this is", file=sys.stderr)
         return False
-    ratio, recorded = results["SPIN"].busy / results["Conclave"].busy, RECORDED[line.name]
+    ratio, recorded = results["SPIN"].busy / results["Conclave"].busy, RECORDED[benchmark.name]
     if ratio < recorded / 2:
-        print(f"{line.name}: SPIN takes {ratio:.1f} times as long, not {recorded} as recorded", file=sys.stderr)
+        print(f"{benchmark.name}: SPIN takes {ratio:.1f} times as long, not {recorded} as recorded", file=sys.stderr)
     return ratio < recorded / 2
 
 

@@ -1,7 +1,7 @@
-"""The Bully algorithm with crashes and restarts for the peers, step by step as in ``models/bully.py``.
+"""The Bully algorithm with crashes and restarts in Promela, Murphi and TLA+, step for step as in ``models/bully.py``.
 
-Links are FIFO and hold ``room`` messages, which must be enough; suspicions are never wrong, and nothing is lost but
-what is on its way to a node that goes down or is sent to one that is.
+Links are FIFO and hold ``room`` messages, which must suffice. There are no wrong suspicions, and the only messages lost
+are those to a crashed node.
 """
 
 from __future__ import annotations
@@ -11,12 +11,12 @@ from dataclasses import dataclass
 from benchmarks.promela import processes
 
 IDLE, ASKING, WAITING = range(3)
-ELECTION, ANSWER, COORDINATOR = 1, 2, 3  # 0 is an unused place
+ELECTION, ANSWER, COORDINATOR = 1, 2, 3  # 0 marks an empty slot
 
 
 @dataclass(frozen=True)
 class Bully:
-    """A configuration. starts_led: the highest node leads at first, and all know it."""
+    """An instance of the model. With ``starts_led``, all nodes initially follow the highest one."""
 
     n: int
     crashes: int
@@ -25,13 +25,13 @@ class Bully:
     room: int
 
     def conclave(self) -> list[str]:
-        """The same for Conclave's command, safety alone."""
+        """Return the arguments of ``conclave run`` that check safety for this instance."""
         beginning = ["beginning=leader"] if self.starts_led else []
-        given = [f"n={self.n}", f"crashes={self.crashes}", f"restarts={self.restarts}", *beginning]
-        return ["bully", *given, "--property", "no_dead_leader"]
+        parameters = [f"n={self.n}", f"crashes={self.crashes}", f"restarts={self.restarts}", *beginning]
+        return ["bully", *parameters, "--property", "no_dead_leader"]
 
     def promela(self, per_node: bool = False) -> str:
-        """No channel is exclusive (``xr``, ``xs``): timeouts poll links at both ends, and read other nodes' phases."""
+        """Return the Promela model. No channel is ``xr`` or ``xs``: timeouts poll both ends and read others' phases."""
         n = self.n
         nodes = range(n)
         pairs = [(i, j) for i in nodes for j in nodes if i != j]
@@ -41,23 +41,23 @@ class Bully:
         lines += [f"byte crashes_left = {self.crashes}, restarts_left = {self.restarts};", "hidden byte c;"]
         lines += [f"chan q{i}{j} = [{self.room}] of {{ byte }};" for i, j in pairs]
 
-        def tell(i: int, j: int, kind: int) -> str:
+        def send(i: int, j: int, kind: int) -> str:
             return f"if :: alive[{j}] -> assert(nfull(q{i}{j})); q{i}{j}!{kind} :: else fi"
 
         def lead(i: int) -> str:
-            return "; ".join([f"phase[{i}] = {IDLE}; leader[{i}] = {i}", *(tell(i, j, COORDINATOR) for j in range(i))])
+            return "; ".join([f"phase[{i}] = {IDLE}; leader[{i}] = {i}", *(send(i, j, COORDINATOR) for j in range(i))])
 
         def start(i: int) -> str:
             if i == n - 1:
                 return lead(i)
-            asked = [tell(i, j, ELECTION) for j in range(i + 1, n)]
-            return "; ".join([f"phase[{i}] = {ASKING}; leader[{i}] = {nobody}", *asked])
+            requests = [send(i, j, ELECTION) for j in range(i + 1, n)]
+            return "; ".join([f"phase[{i}] = {ASKING}; leader[{i}] = {nobody}", *requests])
 
         steps: list[list[str]] = [[] for _ in nodes]
         for i in nodes:
-            gone = [f"(leader[{i}] == {j} && !alive[{j}] && empty(q{j}{i}))" for j in nodes if j != i]
-            why = " || ".join([f"leader[{i}] == {nobody}", *gone])
-            steps[i].append(f"alive[{i}] && phase[{i}] == {IDLE} && ({why}) -> {start(i)}")
+            leader_down = [f"(leader[{i}] == {j} && !alive[{j}] && empty(q{j}{i}))" for j in nodes if j != i]
+            no_leader = " || ".join([f"leader[{i}] == {nobody}", *leader_down])
+            steps[i].append(f"alive[{i}] && phase[{i}] == {IDLE} && ({no_leader}) -> {start(i)}")
             higher = range(i + 1, n)
             overdue = [f"!q{i}{j}??[{ELECTION}] && !q{j}{i}??[{ANSWER}]" for j in higher]
             guard = " && ".join([f"alive[{i}] && phase[{i}] == {ASKING}", *overdue])
@@ -68,10 +68,10 @@ class Bully:
             drops = "; ".join(f"do :: nempty(q{j}{i}) -> q{j}{i}?c :: true -> break od" for j in nodes if j != i)
             crash = f"crashes_left--; alive[{i}] = false; phase[{i}] = {IDLE}; leader[{i}] = {nobody}; {drops}; c = 0"
             steps[i].append(f"alive[{i}] && crashes_left > 0 -> {crash}")
-            back = f"restarts_left--; alive[{i}] = true; {start(i)}"
-            steps[i].append(f"!alive[{i}] && restarts_left > 0 -> {back}")
+            restart = f"restarts_left--; alive[{i}] = true; {start(i)}"
+            steps[i].append(f"!alive[{i}] && restarts_left > 0 -> {restart}")
         for j, i in pairs:
-            answer = f"{tell(i, j, ANSWER)}; if :: phase[{i}] == {IDLE} -> {start(i)} :: else fi"
+            answer = f"{send(i, j, ANSWER)}; if :: phase[{i}] == {IDLE} -> {start(i)} :: else fi"
             waits = f"if :: phase[{i}] == {ASKING} -> phase[{i}] = {WAITING} :: else fi"
             steps[i].append(f"""alive[{i}] && nempty(q{j}{i}) -> q{j}{i}?c;
        if
@@ -82,7 +82,7 @@ class Bully:
         return "\n".join([*lines, processes(steps, per_node)])
 
     def murphi(self) -> str:
-        """Queues as arrays, filled from the front, the rest zeros."""
+        """Return the Murphi model. Queues are arrays, filled from the front and padded with zeros."""
         first = "n - 1" if self.starts_led else "nobody"
         return f"""const
   n: {self.n};
@@ -211,7 +211,7 @@ invariant "leaders are alive" forall i: node do leader[i] = i -> alive[i] end;
 """
 
     def tla(self) -> str:
-        """A queue for each pair of nodes, as a sequence."""
+        """Return the TLA+ model, with one sequence as the queue for each pair of nodes."""
         first = "N - 1" if self.starts_led else "N"
         return f"""---- MODULE model ----
 EXTENDS Naturals, Sequences

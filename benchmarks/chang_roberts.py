@@ -1,4 +1,4 @@
-"""Chang and Roberts' election for the peers: node i may stand once, links are FIFO, nothing fails."""
+"""Chang and Roberts' election in Promela, Murphi and TLA+: one candidacy per node, FIFO links, no faults."""
 
 from __future__ import annotations
 
@@ -11,29 +11,30 @@ Orders = Sequence[Sequence[int]]
 
 
 def one_order(n: int) -> list[list[int]]:
-    """Node i has the identity (3 i mod n) + 1."""
+    """Return a single order of identities, in which node i has the identity (3 i mod n) + 1."""
     return [[3 * i % n + 1 for i in range(n)]]
 
 
 def all_orders(n: int) -> list[list[int]]:
-    """Every order of the identities, each in an initial state of its own."""
+    """Return all orders of the identities. Each is a separate initial state."""
     return [list(order) for order in permutations(range(1, n + 1))]
 
 
-def conclave(orders: Orders, asked: str = "uniqueness") -> list[str]:
-    """The same for Conclave's command, with one property."""
+def conclave(orders: Orders, prop: str = "uniqueness") -> list[str]:
+    """Return the arguments of ``conclave run`` that check one property."""
     n = len(orders[0])
-    given = [f"identities={','.join(map(str, orders[0]))}"] if len(orders) == 1 else []
-    return ["chang-roberts", f"n={n}", *given, "--property", asked]
+    parameters = [f"identities={','.join(map(str, orders[0]))}"] if len(orders) == 1 else []
+    return ["chang-roberts", f"n={n}", *parameters, "--property", prop]
 
 
 TERMINATION = "ltl termination { <> (leaders > 0) }\n"
-"""To append to the Promela. No run is infinite, so fairness only forbids to stop while a step is enabled, and SPIN
-never does: it needs no ``-f``."""
+"""The LTL property to append to the Promela. SPIN needs no ``-f``: no run is infinite, so fairness only forbids
+stopping while a step is enabled, which SPIN never does.
+"""
 
 
 def promela(orders: Orders, per_node: bool = False) -> str:
-    """One order, or all orders: then a first step chooses one."""
+    """Return the Promela model. With several orders, an extra first step chooses one."""
     n = len(orders[0])
     head = f"#define N {n}\nchan q[N] = [N] of {{ byte }};\nbyte leaders;\n"
     if len(orders) == 1:
@@ -76,19 +77,20 @@ end: do
   od
 }
 """
-"""SPIN reduces only where all options of a loop begin with local steps. So the winner counts itself in the global
-``leaders`` by two further steps."""
+"""The process of one node. SPIN reduces only if all options of a loop begin with local steps, so the winner updates the
+global ``leaders`` in two extra steps.
+"""
 
 
 def promela_extra(orders: Orders, per_node: bool = False) -> tuple[int, int]:
-    """States and transitions that the Promela has beyond Conclave's: by its first step, and by the winner's two."""
+    """Return the numbers of extra states and transitions in the Promela, from its first step and the winner's two."""
     if per_node:
         return 1 + 2 * len(orders), 3 * len(orders)
     return (0, 0) if len(orders) == 1 else (1, len(orders))
 
 
 def murphi(orders: Orders) -> str:
-    """Queues as arrays, filled from the front, the rest zeros."""
+    """Return the Murphi model. Queues are arrays, filled from the front and padded with zeros."""
     n = len(orders[0])
     fixed = len(orders) == 1
     identities = "" if fixed else "  id: array[node] of 0..N;\n"
@@ -163,13 +165,13 @@ invariant "uniqueness"
 
 
 def tla(orders: Orders) -> str:
-    """Nodes are numbered from 1, and queues are sequences; with several orders, the one chosen is part of the state."""
+    """Return the TLA+ model. Nodes are numbered from 1. With several orders, the chosen one is part of the state."""
     n = len(orders[0])
     fixed = len(orders) == 1
     choices = ", ".join(f"<<{', '.join(map(str, order))}>>" for order in orders)
     identity = f"id == {choices}\nVARIABLES status, q" if fixed else "VARIABLES status, q, id"
     chosen = "" if fixed else f" /\\ id \\in {{{choices}}}"
-    kept = "" if fixed else " /\\ UNCHANGED id"
+    unchanged = "" if fixed else " /\\ UNCHANGED id"
     return f"""---- MODULE model ----
 EXTENDS Naturals, Sequences
 N == {n}
@@ -188,7 +190,7 @@ Arrive(i) ==
         ELSE IF status[i] = 0 THEN TakePart(i, id[i], rest)
         ELSE q' = rest /\\ UNCHANGED status
 Init == status = [i \\in Node |-> 0] /\\ q = [i \\in Node |-> <<>>]{chosen}
-Next == (\\E i \\in Node : Stand(i) \\/ Arrive(i)){kept}
+Next == (\\E i \\in Node : Stand(i) \\/ Arrive(i)){unchanged}
 Safe == \\A i, j \\in Node : status[i] = 2 /\\ status[j] = 2 => i = j
 ====
 """

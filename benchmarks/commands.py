@@ -1,4 +1,4 @@
-"""What single commands take: ``python -m benchmarks.commands [TABLE ...]`` prints these tables of ``README.md``."""
+"""Time single commands: ``python -m benchmarks.commands [TABLE ...]`` prints those tables of ``README.md``."""
 
 from __future__ import annotations
 
@@ -38,8 +38,8 @@ TABLES = {
         f"lease-counted-from-answer n=5 pauses=1 {UNIQUENESS} {BMC}",
         f"bully n=3 --property termination {BMC}",
         *(
-            f"benchmarks/wide.py:{words} {BMC}"
-            for words in (
+            f"benchmarks/wide.py:{arguments} {BMC}"
+            for arguments in (
                 "WideRing n=3 crashes=1 --property agreement",
                 f"WideBully n=3 crashes=1 restarts=1 {UNIQUENESS}",
                 f"WideBully n=2 crashes=1 most=5000 {UNIQUENESS}",
@@ -54,41 +54,40 @@ TABLES = {
 
 
 def main() -> None:
-    """Print the chosen tables."""
     parser = argparse.ArgumentParser(prog="python -m benchmarks.commands", description="What single commands take.")
     parser.add_argument("tables", nargs="*", metavar="TABLE", help=f"of {', '.join(TABLES)} (default: all)")
     parser.add_argument("--only", default="", help="commands that contain this")
-    chosen = parser.parse_args()
-    if not set(chosen.tables) <= set(TABLES):
+    args = parser.parse_args()
+    if not set(args.tables) <= set(TABLES):
         parser.error(f"the tables are {', '.join(TABLES)}")
-    for table in chosen.tables or TABLES:
+    for table in args.tables or TABLES:
         if table == "bmc":
             print(f"The SAT solver is {'CaDiCaL' if find_spec('pysat') else 'that of Z3'}.\n")
         result = {"bmc": ["result"], "large": ["states", "bytes per state"]}.get(table, ["states"])
         print(page.head("`conclave run`", *result, "time", "processor time", "memory"))
-        for command in (one for one in TABLES[table] if chosen.only in one):
+        for command in (entry for entry in TABLES[table] if args.only in entry):
             print(_row(table, command), flush=True)
         print()
 
 
 def _row(table: str, command: str) -> str:
-    with tempfile.TemporaryDirectory() as where:
-        words = command.replace("ORDER", ",".join(map(str, one_order(19)[0]))).split()
-        found, done = Conclave().ask([where if word == "DIR" else word for word in words])
+    with tempfile.TemporaryDirectory() as directory:
+        arguments = command.replace("ORDER", ",".join(map(str, one_order(19)[0]))).split()
+        report, process = Conclave().ask([directory if argument == "DIR" else argument for argument in arguments])
     if table == "bmc":
-        result = [_verdict(found)]
+        result = [_verdict(report)]
     else:
-        result = [page.count(found["states"]) + ("" if found["complete"] else ", not all")]
+        result = [page.count(report["states"]) + ("" if report["complete"] else ", not all")]
     if table == "large":
-        result.append("on disk" if found["on_disk"] else page.rounded(found["memory"] / found["states"]))
-    costs = page.seconds(done.seconds), page.seconds(done.busy), page.megabytes(done.memory)
+        result.append("on disk" if report["on_disk"] else page.rounded(report["memory"] / report["states"]))
+    costs = page.seconds(process.seconds), page.seconds(process.busy), page.megabytes(process.memory)
     return page.row(f"`{command.removesuffix(' ' + BMC)}`", *result, *costs)
 
 
-def _verdict(found: dict[str, Any]) -> str:
-    """Of the one property that was asked."""
-    one = next(one for name, one in found["properties"].items() if name != "no model error")
-    return str(one["verdict"]) + (f" in {len(one['trace'])} steps" if one["trace"] else "")
+def _verdict(report: dict[str, Any]) -> str:
+    """Describe the verdict on the one property that the command checks."""
+    verdict = next(verdict for name, verdict in report["properties"].items() if name != "no model error")
+    return str(verdict["verdict"]) + (f" in {len(verdict['trace'])} steps" if verdict["trace"] else "")
 
 
 if __name__ == "__main__":

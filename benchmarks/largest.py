@@ -28,7 +28,7 @@ _TIMED_OUT = 124
 
 @dataclass(frozen=True)
 class Line:
-    """An algorithm: its words on a command line and its Promela for n nodes, and the numbers of nodes to try."""
+    """An algorithm: its command-line arguments and Promela model for n nodes, and the values of n to try."""
 
     name: str
     words: Callable[[int], list[str]]
@@ -37,8 +37,8 @@ class Line:
     properties: tuple[str, ...] = PROPERTIES
 
 
-def _crashing(*words: str) -> Callable[[int], list[str]]:
-    return lambda n: [*words, f"n={n}", "crashes=1"]
+def _crashing(*arguments: str) -> Callable[[int], list[str]]:
+    return lambda n: [*arguments, f"n={n}", "crashes=1"]
 
 
 def _in_one_order(crashes: int) -> Callable[[int], list[str]]:
@@ -69,55 +69,56 @@ LINES = [
 ]
 
 
-def decided(line: Line, n: int, seconds: int) -> tuple[str, ...]:
-    """The cells of a row; none unless Conclave decides all properties."""
-    asked = [word for name in line.properties for word in ("--property", name)]
+def decided(algorithm: Line, n: int, seconds: int) -> tuple[str, ...]:
+    """Return the cells of a table row, or none if Conclave leaves a property undecided."""
+    selection = [argument for name in algorithm.properties for argument in ("--property", name)]
     limits = ["--seconds", str(seconds), "--memory", f"{GIGABYTES}G", "--json"]
-    done = run([sys.executable, "-m", "conclave", "run", *line.words(n), *asked, *limits], Path.cwd(), (0, 1))
-    found = json.JSONDecoder().raw_decode(done.text, done.text.index("{"))[0]["properties"]
-    verdicts = {name: found[name] for name in line.properties}
-    said = ", ".join(f"{name} {one['verdict']}" for name, one in verdicts.items())
-    print(f"{line.name}, n={n}, {page.seconds(done.seconds)}: {said}", file=sys.stderr, flush=True)
-    if any(one["verdict"] not in ("holds", "violated") for one in verdicts.values()):
+    process = run(
+        [sys.executable, "-m", "conclave", "run", *algorithm.words(n), *selection, *limits], Path.cwd(), (0, 1)
+    )
+    properties = json.JSONDecoder().raw_decode(process.text, process.text.index("{"))[0]["properties"]
+    verdicts = {name: properties[name] for name in algorithm.properties}
+    summary = ", ".join(f"{name} {verdict['verdict']}" for name, verdict in verdicts.items())
+    print(f"{algorithm.name}, n={n}, {page.seconds(process.seconds)}: {summary}", file=sys.stderr, flush=True)
+    if any(verdict["verdict"] not in ("holds", "violated") for verdict in verdicts.values()):
         return ()
-    engines = ", ".join(sorted({f"`{one['engine']}`" for one in verdicts.values()}))
-    if any("not wholly confirmed" in one["scope"] for one in verdicts.values()):
+    engines = ", ".join(sorted({f"`{verdict['engine']}`" for verdict in verdicts.values()}))
+    if any("not wholly confirmed" in verdict["scope"] for verdict in verdicts.values()):
         engines += ", not wholly confirmed"
-    violated = ", ".join(name for name, one in verdicts.items() if one["verdict"] == "violated")
-    return str(n), engines, violated or "none", page.seconds(done.seconds)
+    violated = ", ".join(name for name, verdict in verdicts.items() if verdict["verdict"] == "violated")
+    return str(n), engines, violated or "none", page.seconds(process.seconds)
 
 
 def spin_finishes(promela: str, seconds: int) -> bool:
-    """Whether SPIN, with its partial-order reduction, searches all states."""
+    """Return whether SPIN, with partial-order reduction, finishes within the limits."""
     with tempfile.TemporaryDirectory() as folder:
-        where = Path(folder)
-        (where / "model.pml").write_text(promela)
-        run(["spin", "-a", "model.pml"], where)
+        directory = Path(folder)
+        (directory / "model.pml").write_text(promela)
+        run(["spin", "-a", "model.pml"], directory)
         flags = ["-O2", "-DSAFETY", "-DCOLLAPSE", "-DVECTORSZ=4096", f"-DMEMLIM={GIGABYTES << 10}"]
-        run(["gcc", *flags, "-o", "pan", "pan.c"], where)
-        text = run(["timeout", str(seconds), "./pan", "-m1000000", "-w26"], where, (0, 1, _TIMED_OUT)).text
+        run(["gcc", *flags, "-o", "pan", "pan.c"], directory)
+        text = run(["timeout", str(seconds), "./pan", "-m1000000", "-w26"], directory, (0, 1, _TIMED_OUT)).text
     if "too small" in text or ("errors:" in text and "errors: 0" not in text):
         raise Failed(f"SPIN stopped for another reason than time or memory:\n{text[:2000]}")
     return "errors: 0" in text and "Search not completed" not in text
 
 
-def _largest_for_spin(line: Line, seconds: int) -> str:
-    promela = line.promela
+def _largest_for_spin(algorithm: Line, seconds: int) -> str:
+    promela = algorithm.promela
     if promela is None or not shutil.which("spin"):
         return "–"
-    return str(max(takewhile(lambda n: spin_finishes(promela(n), seconds), line.sizes), default="none"))
+    return str(max(takewhile(lambda n: spin_finishes(promela(n), seconds), algorithm.sizes), default="none"))
 
 
 def main() -> None:
-    """Print the table."""
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--only", default="", metavar="TEXT", help="the lines whose names have this text")
     parser.add_argument("--seconds", type=int, default=60, help="for one configuration (default: 60)")
-    chosen = parser.parse_args()
+    args = parser.parse_args()
     print(f"{page.machine()}\n\n{page.head('algorithm', 'nodes', 'engine', 'violated', 'time', 'SPIN: nodes')}")
-    for line in (one for one in LINES if chosen.only in one.name):
-        rows = [("none", "", "", ""), *takewhile(bool, (decided(line, n, chosen.seconds) for n in line.sizes))]
-        print(page.row(line.name, *rows[-1], _largest_for_spin(line, chosen.seconds)), flush=True)
+    for algorithm in (entry for entry in LINES if args.only in entry.name):
+        rows = [("none", "", "", ""), *takewhile(bool, (decided(algorithm, n, args.seconds) for n in algorithm.sizes))]
+        print(page.row(algorithm.name, *rows[-1], _largest_for_spin(algorithm, args.seconds)), flush=True)
 
 
 if __name__ == "__main__":

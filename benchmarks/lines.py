@@ -1,4 +1,4 @@
-"""The rows of the comparison: the same model for every checker, with the counts that all must find."""
+"""The benchmarks of the comparison: one model for all checkers, with the counts that each must report."""
 
 from __future__ import annotations
 
@@ -14,10 +14,11 @@ from benchmarks.ring import Ring
 
 @dataclass(frozen=True)
 class Line:
-    """A model, in each language that it is written in. promela: in one process, or with True in one for each node.
+    """A model in each language that it is written in, with its expected counts.
 
-    extra: states and transitions that the Promela in one process has beyond the others, by its first step.
-    reduced: about how many transitions SPIN's partial-order reduction leaves, if fewer; only for tuning SPIN.
+    promela: generates the model as one process or, given True, as one process per node.
+    extra: the states and transitions that the first step adds to the single-process Promela.
+    reduced: the approximate number of transitions under SPIN's partial-order reduction, if fewer. Only tunes SPIN.
     """
 
     name: str
@@ -33,13 +34,13 @@ class Line:
 
 
 def chang_roberts(name: str, orders: cr.Orders, states: int, transitions: int, reduced: int | None = None) -> Line:
-    """Uniqueness of Chang and Roberts' election."""
+    """Return a benchmark that checks uniqueness of Chang and Roberts' election."""
     texts = partial(cr.promela, orders), partial(cr.murphi, orders), partial(cr.tla, orders)
     return Line(name, states, transitions, cr.conclave(orders), *texts, cr.promela_extra(orders), reduced)
 
 
 def termination(name: str, orders: cr.Orders, states: int, transitions: int, reduced: int | None = None) -> Line:
-    """Termination of the same, for SPIN alone."""
+    """Return a benchmark that checks termination of Chang and Roberts' election. SPIN is the only peer."""
     return replace(
         chang_roberts(name, orders, states, transitions, reduced),
         conclave=cr.conclave(orders, "termination"),
@@ -51,13 +52,12 @@ def termination(name: str, orders: cr.Orders, states: int, transitions: int, red
 
 
 def line_of(name: str, model: Bully | Ring | Paxos, states: int, transitions: int) -> Line:
-    """A configuration of another algorithm."""
-    others = () if isinstance(model, Paxos) else (model.murphi, model.tla)
-    return Line(name, states, transitions, model.conclave(), model.promela, *others)
+    generators = () if isinstance(model, Paxos) else (model.murphi, model.tla)
+    return Line(name, states, transitions, model.conclave(), model.promela, *generators)
 
 
 RECORDED = {"Chang-Roberts n=10": 1.0, "Ring n=3, one crash": 1.0}
-"""For two lines with few states, how many times the processor time of Conclave SPIN takes."""
+"""The recorded ratio of SPIN's processor time to Conclave's, for the two small benchmarks of ``--guard``."""
 
 LINES = [
     chang_roberts("Chang-Roberts n=10", cr.one_order(10), 32_935, 215_015, 5_000),

@@ -1,8 +1,7 @@
-"""Every seeded mistake, found by the explorer and by Z3: ``python -m benchmarks.mutants [--only TEXT] [--engines E]``.
+"""Time the explorer and Z3 on every mutant: ``python -m benchmarks.mutants [--only TEXT] [--engines E]``.
 
-Times are those of the processor, from the model to the verdict. Where two engines find a run, it must have the same
-length: all promise a shortest one. Of runs that never end only the verdicts are compared, since the engines take the
-shortest in a different sense.
+Times are processor times from model to verdict. All engines promise a shortest counterexample, so the lengths must
+agree. For lassos only the verdicts are compared, since the engines minimize them in different ways.
 """
 
 from __future__ import annotations
@@ -28,64 +27,63 @@ MEMORY = 4 << 30
 
 @dataclass(frozen=True)
 class Answer:
-    """What an engine found. seconds: of the processor."""
+    """An engine's verdict and its processor time."""
 
     verdict: Verdict
     seconds: float
 
     @property
     def is_known(self) -> bool:
-        """Whether the engine has decided."""
         return self.verdict.outcome is not Outcome.UNKNOWN
 
     @property
     def length(self) -> int | None:
-        """Steps of the run that it shows; None without one."""
+        """The length of the counterexample, if there is one."""
         return None if self.verdict.trace is None else len(self.verdict.trace)
 
     def __str__(self) -> str:
         steps = "" if self.length is None else f", {self.length} steps"
-        words = "" if self.is_known else f"   {self.verdict.reason}"
-        return f"{f'{self.verdict.outcome.value}{steps}':22}{self.seconds:6.1f} s{words}"
+        reason = "" if self.is_known else f"   {self.verdict.reason}"
+        return f"{f'{self.verdict.outcome.value}{steps}':22}{self.seconds:6.1f} s{reason}"
 
 
 def main() -> int:
-    """Measure; 1 if two engines contradict each other, or differ in the length of a shortest run."""
+    """Run the benchmark. Return 1 if two engines disagree on a verdict or on the length of a counterexample."""
     parser = argparse.ArgumentParser(prog="python -m benchmarks.mutants", description="Seeded mistakes, by engine.")
     parser.add_argument("--only", default="", help="mutants whose names or families contain this")
     parser.add_argument("--engines", default=BOUNDED, help=f"of {', '.join(METHODS)}, with commas ({BOUNDED})")
     parser.add_argument("--seconds", type=float, default=150, help="time for each of them on each mutant (150)")
-    chosen = parser.parse_args()
-    engines = chosen.engines.split(",")
+    args = parser.parse_args()
+    engines = args.engines.split(",")
     if not set(engines) <= set(METHODS):
-        parser.error(f"--engines {chosen.engines}: there are {', '.join(METHODS)}")
+        parser.error(f"--engines {args.engines}: there are {', '.join(METHODS)}")
     print(f"machine load: {os.getloadavg()[0]:.1f} on {os.cpu_count()} cores", flush=True)
-    good, total, explorer = True, 0, 0.0
-    found, busy = dict.fromkeys(engines, 0), dict.fromkeys(engines, 0.0)
+    all_agree, total, explorer_time = True, 0, 0.0
+    decided, cpu_time = dict.fromkeys(engines, 0), dict.fromkeys(engines, 0.0)
     for family, catches in CAUGHT.items():
         for catch in catches:
-            if chosen.only not in f"{family} {catch.name}":
+            if args.only not in f"{family} {catch.name}":
                 continue
             total += 1
             explored = _timed(partial(_explored, catch))
-            explorer += explored.seconds
+            explorer_time += explored.seconds
             print(f"{family:15}{catch.name:26}{catch.violates:17}{'explorer':10}{explored}", flush=True)
             for engine in engines:
-                answer = _timed(partial(_symbolic, catch, engine, chosen.seconds))
-                agree = _agree(explored, answer)
-                print(f"{'':58}{engine:10}{answer}{'' if agree else '   THEY DIFFER'}", flush=True)
-                good &= agree
-                found[engine] += answer.is_known
-                busy[engine] += answer.seconds
-    print(f"explorer: {explorer:.0f} s in all")
+                result = _timed(partial(_symbolic, catch, engine, args.seconds))
+                agree = _agree(explored, result)
+                print(f"{'':58}{engine:10}{result}{'' if agree else '   THEY DIFFER'}", flush=True)
+                all_agree &= agree
+                decided[engine] += result.is_known
+                cpu_time[engine] += result.seconds
+    print(f"explorer: {explorer_time:.0f} s in all")
     for engine in engines:
-        print(f"{engine}: {found[engine]} of {total} found, {busy[engine]:.0f} s in all")
-    return 0 if good else 1
+        print(f"{engine}: {decided[engine]} of {total} found, {cpu_time[engine]:.0f} s in all")
+    return 0 if all_agree else 1
 
 
-def _timed(ask: Callable[[], Verdict]) -> Answer:
+def _timed(check: Callable[[], Verdict]) -> Answer:
     started = time.process_time()
-    return Answer(ask(), time.process_time() - started)
+    return Answer(check(), time.process_time() - started)
 
 
 def _explored(catch: Catch) -> Verdict:
@@ -94,13 +92,13 @@ def _explored(catch: Catch) -> Verdict:
 
 
 def _symbolic(catch: Catch, engine: str, seconds: float) -> Verdict:
-    # a model error is the verdict on whatever is asked
+    # A model error is reported under whichever property is checked.
     names = ["uniqueness" if catch.violates == NO_MODEL_ERROR.name else catch.violates]
     options = {"depth": 100}
-    run = ask(Request(catch.model(), catch.name, tuple(names), deadline=Deadline(seconds), options=options), engine)
-    if not run.verdicts:  # of temporal properties only bounded search can tell anything
+    result = ask(Request(catch.model(), catch.name, tuple(names), deadline=Deadline(seconds), options=options), engine)
+    if not result.verdicts:  # only bounded model checking handles temporal properties
         return Verdict(names[0], Outcome.UNKNOWN, "", engine, reason="not decided by this engine")
-    return run.verdict(names[0])
+    return result.verdict(names[0])
 
 
 def _agree(explored: Answer, bounded: Answer) -> bool:
@@ -108,8 +106,10 @@ def _agree(explored: Answer, bounded: Answer) -> bool:
         return True
     if explored.verdict.outcome is not bounded.verdict.outcome:
         return False
-    ends = all(one.verdict.trace is not None and one.verdict.trace.loop_start is None for one in (explored, bounded))
-    return not ends or explored.length == bounded.length
+    are_finite = all(
+        result.verdict.trace is not None and result.verdict.trace.loop_start is None for result in (explored, bounded)
+    )
+    return not are_finite or explored.length == bounded.length
 
 
 if __name__ == "__main__":

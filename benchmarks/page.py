@@ -1,4 +1,4 @@
-"""Figures in Markdown, as ``README.md`` shows them."""
+"""Formatting of the Markdown tables in ``README.md``."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from pathlib import Path
 
 
 def machine() -> str:
-    """The processor and its cores. A virtual machine may hide all of its name but family and model."""
+    """Describe the processor and its cores. A virtual machine may reveal only the family and model numbers."""
     info = Path("/proc/cpuinfo")
     facts = dict(re.findall(r"^(.+?)\s*: (.*)$", info.read_text(), re.M)) if info.exists() else {}
     name = facts.get("model name") or platform.processor() or platform.machine()
@@ -18,30 +18,28 @@ def machine() -> str:
 
 
 def head(*names: str) -> str:
-    """The head of a table whose first column is text."""
+    """Format the header of a table whose first column is text."""
     return row(*names) + "\n" + row("---", *["---:"] * (len(names) - 1))
 
 
 def row(*cells: str) -> str:
-    """A row of a table."""
     return f"| {' | '.join(cells)} |"
 
 
 def count(number: int) -> str:
-    """In groups of three digits."""
+    """Format an integer in groups of three digits."""
     return f"{number:,}".replace(",", " ")
 
 
 def rounded(number: float) -> str:
-    """Two digits: more would not repeat."""
+    """Format a number with about two significant digits: more would not be reproducible."""
     return f"{number:.{2 if number < 0.995 else 1 if number < 9.95 else 0}f}"
 
 
 def seconds(number: float) -> str:
-    """With the unit."""
     return f"{rounded(number)} s"
 
 
 def megabytes(number: float) -> str:
-    """Bytes, as millions."""
+    """Format a number of bytes in decimal megabytes."""
     return f"{count(round(number / 1e6))} MB"

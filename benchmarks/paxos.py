@@ -1,7 +1,8 @@
-"""Paxos without faults for SPIN, step by step as in ``models/paxos.py``.
+"""Paxos without faults in Promela, step for step as in ``models/paxos.py``.
 
-Rounds are a ``Counter``, and the Promela does what Conclave does with one: after each step it lowers all rounds, also
-those of votes and messages, until the lowest is 0, and it takes no step that puts a round more than ``spread`` ahead.
+Rounds are a ``Counter``, and the Promela normalizes them as Conclave does: after each step it shifts all rounds,
+including those in votes and messages, until the lowest is 0. It takes no step that puts a round more than ``spread``
+ahead.
 """
 
 from __future__ import annotations
@@ -13,7 +14,7 @@ from benchmarks.promela import processes
 
 @dataclass(frozen=True)
 class Paxos:
-    """A configuration with at least two nodes. room: messages that a link holds; one more is lost."""
+    """An instance with at least two nodes. A link holds ``room`` messages and loses any more."""
 
     n: int
     proposers: int
@@ -21,32 +22,32 @@ class Paxos:
     room: int = 4
 
     def conclave(self) -> list[str]:
-        """The same for Conclave's command, safety alone."""
-        given = [f"n={self.n}", f"proposers={self.proposers}", f"spread={self.spread}", f"room={self.room}"]
-        return ["paxos", *given, "--property", "one_value"]
+        """Return the arguments of ``conclave run`` that check safety for this instance."""
+        parameters = [f"n={self.n}", f"proposers={self.proposers}", f"spread={self.spread}", f"room={self.room}"]
+        return ["paxos", *parameters, "--property", "one_value"]
 
     def promela(self, per_node: bool = False) -> str:
-        """All variables are global, and no channel is exclusive: any step may lower the rounds in all of them."""
+        """Return the Promela model. Nothing is local or exclusive, since any step may normalize all rounds."""
         nodes, proposers = range(self.n), range(self.proposers)
         links = [(i, j) for i in nodes for j in nodes if i != j and min(i, j) in proposers]
         steps: list[list[str]] = [[] for _ in nodes]
         for i in proposers:
-            asked = [f"!q{i}{j}??[{kind},_,_,_]" for j in nodes if j != i for kind in ("PREPARE", "ACCEPT")]
-            answered = [f"!q{j}{i}??[{kind},_,_,_]" for j in nodes if j != i for kind in ("PROMISE", "ACCEPTED")]
-            within = f"(round[{i}] < {self.spread} || !({self._has_round_0(links, i)}))"  # it forgets its latest
-            guard = " && ".join([f"phase[{i}] != DONE", *asked, *answered, within])
+            no_request = [f"!q{i}{j}??[{kind},_,_,_]" for j in nodes if j != i for kind in ("PREPARE", "ACCEPT")]
+            no_reply = [f"!q{j}{i}??[{kind},_,_,_]" for j in nodes if j != i for kind in ("PROMISE", "ACCEPTED")]
+            in_bounds = f"(round[{i}] < {self.spread} || !({self._has_round_0(links, i)}))"  # latest[i] is reset
+            guard = " && ".join([f"phase[{i}] != DONE", *no_request, *no_reply, in_bounds])
             steps[i].append(f"{guard} -> prepare({i}); {self._broadcast(i, 'PREPARE', '0')}; lower()")
         for j, i in links:
-            ways = ""
+            branches = ""
             if j in proposers:
-                ways += f" :: kind == PREPARE || kind == ACCEPT -> on_request({i}, {j}, q{i}{j})"
+                branches += f" :: kind == PREPARE || kind == ACCEPT -> on_request({i}, {j}, q{i}{j})"
             if i in proposers:
                 accept = self._broadcast(i, "ACCEPT", "data")
-                ways += f" :: kind == PROMISE -> on_promise({i}, {j}); if :: has_won -> {accept} :: else fi"
-                ways += f" :: kind == ACCEPTED -> on_vote({i}, {j})"
-            steps[i].append(f"q{j}{i}?kind,r,when,data -> if{ways} fi; lower()")
+                branches += f" :: kind == PROMISE -> on_promise({i}, {j}); if :: has_won -> {accept} :: else fi"
+                branches += f" :: kind == ACCEPTED -> on_vote({i}, {j})"
+            steps[i].append(f"q{j}{i}?kind,r,when,data -> if{branches} fi; lower()")
         channels = "".join(f"chan q{i}{j} = [{self.room}] of {{ byte, byte, byte, byte }};\n" for i, j in links)
-        lower = f"""inline lower() {{
+        normalize = f"""inline lower() {{
   do
   :: {self._has_round_0(links, None)} -> break
   :: else ->
@@ -58,16 +59,16 @@ class Paxos:
 }}
 """
         sizes = f"#define N {self.n}\n#define P {self.proposers}\n#define ROOM {self.room}\n"
-        return sizes + channels + _NODES + lower + processes(steps, per_node)
+        return sizes + channels + _NODES + normalize + processes(steps, per_node)
 
     def _broadcast(self, i: int, kind: str, data: str) -> str:
         return "; ".join(f"tell(q{i}{j}, {kind}, round[{i}], 0, {data})" for j in range(self.n) if j != i)
 
     def _has_round_0(self, links: list[tuple[int, int]], without_latest_of: int | None) -> str:
-        places = [f"round[{i}] == 0 || vote_when[{i}] == 1" for i in range(self.n)]
-        places += [f"latest_when[{i}] == 1" for i in range(self.proposers) if i != without_latest_of]
-        places += [f"q{i}{j}??[_,0,_,_] || q{i}{j}??[_,_,1,_]" for i, j in links]
-        return " || ".join(places)
+        tests = [f"round[{i}] == 0 || vote_when[{i}] == 1" for i in range(self.n)]
+        tests += [f"latest_when[{i}] == 1" for i in range(self.proposers) if i != without_latest_of]
+        tests += [f"q{i}{j}??[_,0,_,_] || q{i}{j}??[_,_,1,_]" for i, j in links]
+        return " || ".join(tests)
 
 
 _NODES = """

@@ -1,4 +1,4 @@
-"""Run a program and measure it: seconds, and the most memory that it had at a time."""
+"""Run a program and measure its time and peak memory."""
 
 from __future__ import annotations
 
@@ -15,9 +15,11 @@ TOP = Path(__file__).parent.parent
 
 @dataclass(frozen=True)
 class Run:
-    """What a program printed, on both streams, and what it took. memory: bytes, of the program or a child of it.
+    """The output and cost of a finished program.
 
-    busy: seconds that processors worked for it, all threads and children together.
+    text: standard output and standard error, merged.
+    cpu_time: processor seconds of all threads and children.
+    memory: peak bytes of the program or one of its children.
     """
 
     text: str
@@ -27,24 +29,24 @@ class Run:
 
 
 REST = 0.2
-"""Seconds before each program, in which the system gets done with the memory of the one before."""
+"""Pause before each program, so that the system can reclaim the memory of the previous one."""
 
 
 class Failed(Exception):
-    """A program ended with an error; the message says which, and how."""
+    """A program failed or gave an unexpected result."""
 
 
-def run(command: Sequence[str], where: Path, allowed: Sequence[int] = (0,)) -> Run:
-    """Run a program in a directory. Raises ``Failed`` for an exit status that is not allowed.
+def run(command: Sequence[str], directory: Path, allowed: Sequence[int] = (0,)) -> Run:
+    """Run a program in a directory. Raise ``Failed`` if its exit status is not in ``allowed``.
 
-    Python keeps the bytecode of what it imports, as it does unless ``PYTHONDONTWRITEBYTECODE`` is set.
+    ``PYTHONDONTWRITEBYTECODE`` is unset, so that Python caches bytecode as it does by default.
     """
     environment = {name: value for name, value in os.environ.items() if name != "PYTHONDONTWRITEBYTECODE"}
     time.sleep(REST)
     with tempfile.TemporaryFile() as output:
         started = time.perf_counter()
         process = subprocess.Popen(
-            command, cwd=where, env=environment, stdout=output, stderr=subprocess.STDOUT, stdin=subprocess.DEVNULL
+            command, cwd=directory, env=environment, stdout=output, stderr=subprocess.STDOUT, stdin=subprocess.DEVNULL
         )
         _, status, usage = os.wait4(process.pid, 0)
         seconds = time.perf_counter() - started

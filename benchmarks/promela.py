@@ -1,4 +1,4 @@
-"""The processes of a model in Promela."""
+"""Helpers that generate Promela processes."""
 
 from __future__ import annotations
 
@@ -6,13 +6,13 @@ from collections.abc import Sequence
 
 
 def process(name: str, steps: Sequence[str], first: str = "") -> str:
-    """A process that loops over its steps. Each is one transition, so that SPIN counts what Conclave counts."""
+    """Return a process that loops over ``steps``. Each is one transition, so that SPIN counts as Conclave does."""
     options = "".join(f"  :: d_step {{ {step} }}\n" for step in steps)
     return f"active proctype {name}()\n{{\n  {first}\nend: do\n{options}  od\n}}\n"
 
 
 def processes(steps: Sequence[Sequence[str]], per_node: bool) -> str:
-    """The steps of each node in a process of its own, which partial-order reduction needs, or all in one."""
+    """Return one process per node, which partial-order reduction needs, or one process for all nodes."""
     if per_node:
-        return "".join(process(f"node{i}", own) for i, own in enumerate(steps))
-    return process("nodes", [step for own in steps for step in own])
+        return "".join(process(f"node{i}", node_steps) for i, node_steps in enumerate(steps))
+    return process("nodes", [step for node_steps in steps for step in node_steps])

@@ -1,7 +1,7 @@
-"""Election on a ring with the list of live nodes, with crashes and restarts, for the peers, as in ``models/ring.py``.
+"""The ring election with crashes and restarts in Promela, Murphi and TLA+, as in ``models/ring.py``.
 
-A message is a number: a bit for COORDINATOR, the leader that it names (0 for ELECTION), a bit for each node passed.
-Links hold ``room`` messages, which must be enough; there are no wrong suspicions and no time-outs.
+A Promela message is a number: a bit for COORDINATOR, the leader (0 for ELECTION), and a bit for each visited node.
+Links hold ``room`` messages, which must suffice. There are no wrong suspicions and no timeouts.
 """
 
 from __future__ import annotations
@@ -13,7 +13,7 @@ from benchmarks.promela import process, processes
 
 @dataclass(frozen=True)
 class Ring:
-    """A configuration. starts_led: the highest node leads at first, and all know it."""
+    """An instance of the model. With ``starts_led``, all nodes initially follow the highest one."""
 
     n: int
     crashes: int
@@ -22,54 +22,52 @@ class Ring:
     room: int
 
     def conclave(self) -> list[str]:
-        """The same for Conclave's command, safety alone."""
+        """Return the arguments of ``conclave run`` that check safety for this instance."""
         beginning = ["beginning=leader"] if self.starts_led else []
-        given = [f"n={self.n}", f"crashes={self.crashes}", f"restarts={self.restarts}", *beginning]
-        return ["ring", *given, "--property", "uniqueness"]
+        parameters = [f"n={self.n}", f"crashes={self.crashes}", f"restarts={self.restarts}", *beginning]
+        return ["ring", *parameters, "--property", "uniqueness"]
 
     @property
     def _names(self) -> int:
-        """The place of the leader's name in a message."""
+        """The lowest bit of the leader field in a message."""
         return 1 << self.n
 
     @property
     def _coordinator(self) -> int:
-        """The bit of COORDINATOR."""
         return self._names << (self.n - 1).bit_length()
 
     @property
     def _most(self) -> int:
-        """The largest message."""
         return 2 * self._coordinator - 1
 
     def promela(self, per_node: bool = False) -> str:
-        """Channels are exclusive, but no step is local: a node reads whether its successors are alive."""
+        """Return the Promela model. Channels are exclusive, but no step is local: nodes read who is alive."""
         n = self.n
         nodes = range(n)
         pairs = [(i, j) for i in nodes for j in nodes if i != j]
         nobody = n
-        carried = "byte" if self._most < 256 else "short"
+        message_type = "byte" if self._most < 256 else "short"
         first = n - 1 if self.starts_led else nobody
         lines = [f"bool alive[{n}] = true, waiting[{n}];", f"byte leader[{n}] = {first};"]
         lines += [f"byte crashes_left = {self.crashes}, restarts_left = {self.restarts};", "hidden short c, h;"]
-        lines += [f"chan q{i}{j} = [{self.room}] of {{ {carried} }};" for i, j in pairs]
+        lines += [f"chan q{i}{j} = [{self.room}] of {{ {message_type} }};" for i, j in pairs]
 
         def pass_on(i: int, message: str, alone: str) -> str:
-            ways = []
+            branches = []
             for k in range(1, n):
                 j = (i + k) % n
-                ways.append(f":: alive[{j}] -> assert(nfull(q{i}{j})); q{i}{j}!({message}) | {1 << i}")
+                branches.append(f":: alive[{j}] -> assert(nfull(q{i}{j})); q{i}{j}!({message}) | {1 << i}")
             text = alone
-            for way in reversed(ways):
-                text = f"if {way} :: else -> {text} fi"
+            for branch in reversed(branches):
+                text = f"if {branch} :: else -> {text} fi"
             return text
 
         def conclude(i: int, message: str) -> str:
             highest = f"h = {i}; " + " ".join(
                 f"if :: ({message}) & {1 << j} -> h = {j} :: else fi;" for j in range(i + 1, n)
             )
-            told = f"{self._coordinator} | (h * {self._names})"
-            return f"{highest} waiting[{i}] = false; leader[{i}] = h; {pass_on(i, told, 'skip')}"
+            announcement = f"{self._coordinator} | (h * {self._names})"
+            return f"{highest} waiting[{i}] = false; leader[{i}] = h; {pass_on(i, announcement, 'skip')}"
 
         def join(i: int, message: str) -> str:
             return pass_on(i, message, conclude(i, message))
@@ -77,16 +75,16 @@ class Ring:
         steps: list[list[str]] = [[] for _ in nodes]
         for i in nodes:
             down = [f"(leader[{i}] == {j} && !alive[{j}])" for j in nodes if j != i]
-            why = " || ".join([f"leader[{i}] == {nobody}", *down])
+            no_leader = " || ".join([f"leader[{i}] == {nobody}", *down])
             begin = f"leader[{i}] = {nobody}; waiting[{i}] = true; {join(i, str(1 << i))}"
-            steps[i].append(f"alive[{i}] && !waiting[{i}] && ({why}) -> {begin}")
+            steps[i].append(f"alive[{i}] && !waiting[{i}] && ({no_leader}) -> {begin}")
             drops = "; ".join(f"do :: nempty(q{j}{i}) -> q{j}{i}?c :: true -> break od" for j in nodes if j != i)
             crash = f"crashes_left--; alive[{i}] = false; waiting[{i}] = false; leader[{i}] = {nobody}; {drops}; c = 0"
             steps[i].append(f"alive[{i}] && crashes_left > 0 -> {crash}")
             steps[i].append(f"!alive[{i}] && restarts_left > 0 -> restarts_left--; alive[{i}] = true")
         for j, i in pairs:
-            named = f"(c / {self._names}) & {self._coordinator // self._names - 1}"
-            follow = f"waiting[{i}] = false; leader[{i}] = {named}; {pass_on(i, 'c', 'skip')}"
+            leader = f"(c / {self._names}) & {self._coordinator // self._names - 1}"
+            follow = f"waiting[{i}] = false; leader[{i}] = {leader}; {pass_on(i, 'c', 'skip')}"
             steps[i].append(f"""alive[{i}] && nempty(q{j}{i}) -> q{j}{i}?c;
        if
        :: c & {1 << i} -> if :: !(c & {self._coordinator}) -> {conclude(i, "c")} :: else fi
@@ -100,7 +98,7 @@ class Ring:
         return "\n".join(lines)
 
     def murphi(self) -> str:
-        """Queues as arrays, filled from the front, the rest zeros; messages are records."""
+        """Return the Murphi model. Queues are arrays of records, filled from the front and padded with zeros."""
         first = "n - 1" if self.starts_led else "nobody"
         return f"""const
   n: {self.n};
@@ -224,7 +222,7 @@ invariant "leaders are alive" forall i: node do leader[i] = i -> alive[i] end;
 """
 
     def tla(self) -> str:
-        """A queue for each pair of nodes, as a sequence; messages are records."""
+        """Return the TLA+ model, with one sequence of records as the queue for each pair of nodes."""
         first = "N - 1" if self.starts_led else "N"
         return f"""---- MODULE model ----
 EXTENDS Naturals, Sequences

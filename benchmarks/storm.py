@@ -33,13 +33,13 @@ from conclave.search.exploration import explore
 T = TypeVar("T")
 
 Table = list[list[dict[int, int]]]
-"""For each state its choices: by target, the odds. State 0 is the goal, and runs begin in the last state."""
+"""An MDP: for each state, its choices as weights by target. State 0 is the goal, and the last state is initial."""
 
 WHOLE = 10**12
 
 
 def random_process(seed: int) -> Table:
-    """Each choice may lead a little nearer to the goal, and mostly leads back. In odd seeds, state 1 is a trap."""
+    """Return an MDP whose choices rarely approach the goal and mostly lead back. For odd seeds, state 1 is a trap."""
     rng = Random(seed)
     size, table = rng.randint(3, 40), [[{0: 1}]] + [[{1: 1}]] * (seed % 2)
     for state in range(len(table), size):
@@ -55,7 +55,7 @@ def random_process(seed: int) -> Table:
 
 
 def in_a_row(length: int) -> Table:
-    """So many heartbeats in a row are lost, each once in 100 times."""
+    """Return a chain whose goal is ``length`` consecutive lost heartbeats, each with probability 1/100."""
     return [[{0: 1}], *([{state - 1: 1, length: 99}] for state in range(1, length + 1))]
 
 
@@ -64,10 +64,10 @@ def _has_trap(table: Table) -> bool:
 
 
 def by_conclave(table: Table) -> list[Fraction]:
-    """The least and the most of the probability if there is a trap, else of the expected steps."""
-    choices = [choice for own in table for choice in own]
+    """Return the minimum and maximum probability of the goal if there is a trap, else those of the expected steps."""
+    choices = [choice for state_choices in table for choice in state_choices]
     targets = np.array([target for choice in choices for target in choice], np.uint32)
-    odds = np.array([part for choice in choices for part in choice.values()], object)
+    odds = np.array([weight for choice in choices for weight in choice.values()], object)
     offsets = np.cumsum([0, *map(len, table)]), np.cumsum([0, *map(len, choices)])
     steps = Steps(*offsets, targets, np.full(len(choices), -1), np.arange(targets.size), odds=odds)
     prospect = Prospect(steps, Fairness.none(0), np.array([len(table) - 1]), np.arange(len(table)) == 0)
@@ -78,26 +78,26 @@ def by_conclave(table: Table) -> list[Fraction]:
 
 
 def in_storm(table: Table) -> Any:
-    """The same as a model of Storm with exact numbers."""
+    """Build the MDP as a Storm model with exact numbers."""
     import stormpy
 
     lines = ["mdp", "module process", f"s: [0..{len(table) - 1}] init {len(table) - 1};"]
-    for state, own in enumerate(table):
-        for choice in own:
-            ways = (f"{part}/{sum(choice.values())}: (s'={target})" for target, part in choice.items())
-            lines.append(f"[] s={state} -> {' + '.join(ways)};")
+    for state, state_choices in enumerate(table):
+        for choice in state_choices:
+            branches = (f"{weight}/{sum(choice.values())}: (s'={target})" for target, weight in choice.items())
+            lines.append(f"[] s={state} -> {' + '.join(branches)};")
     lines += ["endmodule", 'label "goal" = s=0;', "rewards true: 1; endrewards"]
     with tempfile.TemporaryDirectory() as folder:
         (file := Path(folder) / "process.prism").write_text("\n".join(lines))
         return stormpy.build_model[stormpy.Rational](stormpy.parse_prism_program(str(file)))
 
 
-def by_storm(model: Any, questions: list[str]) -> list[Any]:
-    """The values in the first initial state."""
+def by_storm(model: Any, queries: list[str]) -> list[Any]:
+    """Return Storm's values of the queries in the first initial state."""
     import stormpy
 
     start = next(iter(model.initial_states))
-    formulas = stormpy.parse_properties(";".join(f'{question}=? [F "goal"]' for question in questions))
+    formulas = stormpy.parse_properties(";".join(f'{query}=? [F "goal"]' for query in queries))
     return [stormpy.model_checking(model, formula).get_value(start) for formula in formulas]
 
 
@@ -107,12 +107,12 @@ def _timed(work: Callable[[], T]) -> tuple[T, float]:
 
 
 def compared(table: Table) -> tuple[float, float]:
-    """The seconds of Conclave and of Storm; raises ``AssertionError`` if their values differ."""
-    model, questions = in_storm(table), ["Pmin", "Pmax"] if _has_trap(table) else ["Rmin", "Rmax"]
-    ours, our_time = _timed(lambda: by_conclave(table))
-    theirs, their_time = _timed(lambda: by_storm(model, questions))
-    assert ours == [Fraction(str(value)) for value in theirs], table
-    return our_time, their_time
+    """Return the times of Conclave and Storm. Raise ``AssertionError`` if their values differ."""
+    model, queries = in_storm(table), ["Pmin", "Pmax"] if _has_trap(table) else ["Rmin", "Rmax"]
+    values, conclave_time = _timed(lambda: by_conclave(table))
+    expected, storm_time = _timed(lambda: by_storm(model, queries))
+    assert values == [Fraction(str(value)) for value in expected], table
+    return conclave_time, storm_time
 
 
 def _of_a_large_graph() -> tuple[float, float]:
@@ -123,12 +123,15 @@ def _of_a_large_graph() -> tuple[float, float]:
         file = Path(folder) / "randomized.umb"
         chances_of(runs, umb=file)
         model = stormpy.build_model_from_umb(str(file))
-    questions = ["Pmin", "Pmax", *(f'R{{"{what}"}}{end}' for what in ("rounds", "messages") for end in ("min", "max"))]
-    return _timed(lambda: chances_of(runs))[1], _timed(lambda: by_storm(model, questions))[1]
+    queries = [
+        "Pmin",
+        "Pmax",
+        *(f'R{{"{reward}"}}{extremum}' for reward in ("rounds", "messages") for extremum in ("min", "max")),
+    ]
+    return _timed(lambda: chances_of(runs))[1], _timed(lambda: by_storm(model, queries))[1]
 
 
 def main() -> None:
-    """Print the table."""
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--processes", type=int, default=300, help="how many seeded processes (default: 300)")
     count = parser.parse_args().processes
@@ -138,12 +141,12 @@ def main() -> None:
     sys.set_int_max_str_digits(0)
     compared(in_a_row(2))  # loads both
     rows = {f"{length} losses in a row, exact": compared(in_a_row(length)) for length in (4, 10, 100)}
-    ours, theirs = zip(*(compared(random_process(seed)) for seed in range(count)), strict=True)
-    rows[f"{count} seeded processes, exact"] = sum(ours), sum(theirs)
+    conclave_times, storm_times = zip(*(compared(random_process(seed)) for seed in range(count)), strict=True)
+    rows[f"{count} seeded processes, exact"] = sum(conclave_times), sum(storm_times)
     rows["`randomized n=4`, six values; Storm in floating point"] = _of_a_large_graph()
     print(page.head("process", "Conclave", f"stormpy {version('stormpy')}"))
-    for name, (our_time, their_time) in rows.items():
-        print(f"| {name} | {our_time:.3f} s | {their_time:.3f} s |")
+    for name, (conclave_time, storm_time) in rows.items():
+        print(f"| {name} | {conclave_time:.3f} s | {storm_time:.3f} s |")
 
 
 if __name__ == "__main__":

@@ -1,6 +1,7 @@
-"""Elections with more states than can be listed: every choice from a wide range at once.
+"""Elections with too many states to enumerate, for benchmarks of the symbolic engines.
 
-Of identities, priorities, or of the numbers that will be drawn: every run is one of the original as well.
+Identities, priorities or future random numbers are chosen initially from a wide range. Every run is also a run of the
+original algorithm.
 """
 
 from __future__ import annotations
@@ -34,7 +35,6 @@ class Priorities(Election):
     priority = Map(Election.Node, Range(1, lambda m: m.most + 1), initial=Permutations)
 
     def is_above(self, j: int, i: int) -> bool:
-        """Whether ``j`` is higher than ``i``."""
         return self.priority[j] > self.priority[i]
 
 
@@ -50,7 +50,6 @@ class WideListRing(Priorities, Ring):
     """Election on a ring with the list, with priorities."""
 
     def highest(self, i: int, message: Record) -> int:
-        """The highest on the list, which the node itself is on."""
         highest = i
         for j in self.Node:
             if j in message.passed and self.is_above(j, highest):
@@ -58,7 +57,6 @@ class WideListRing(Priorities, Ring):
         return highest
 
     def is_rightful(self, i: int) -> bool:
-        """No higher node is up."""
         return not any(self.is_above(j, i) and self.is_alive(j) for j in self.Node)
 
 
@@ -71,7 +69,7 @@ class Foretold(Election):
     drawn = Map(Election.Node, Range(draws))
 
     def next_number(self, i: int) -> int:
-        """The number that node ``i`` draws now."""
+        """Consume and return the next predetermined number of node ``i``."""
         number = self.foretold[i][self.drawn[i]]
         self.drawn[i] = (self.drawn[i] + 1) % self.draws
         return number
@@ -81,7 +79,7 @@ class ForetoldRandomized(Foretold, Randomized):
     """Randomized election with foretold numbers."""
 
     @rule(i=Election.Node)
-    def draw(self, i: int) -> None:  # type: ignore[override]  # the number is no choice any more
+    def draw(self, i: int) -> None:  # type: ignore[override]  # the number is predetermined
         """A node draws the number that is foretold and tells it to all others."""
         when(self.status[i] == Status.DRAWING)
         self.tell(i, self.next_number(i))
@@ -91,7 +89,7 @@ class ForetoldItaiRodeh(Foretold, ItaiRodeh):
     """Itai and Rodeh's election with foretold numbers."""
 
     @rule(i=Election.Node)
-    def draw(self, i: int) -> None:  # type: ignore[override]  # the number is no choice any more
+    def draw(self, i: int) -> None:  # type: ignore[override]  # the number is predetermined
         """A node draws the number that is foretold and sends it round."""
         when(self.status[i] == ItaiRodehStatus.DRAWING)
         self.show(i, self.next_number(i))

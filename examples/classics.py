@@ -22,12 +22,12 @@ class ChangRoberts(Actor):
         self.forward(self.n - self.me)
 
     def on_message(self, sender, identity):
-        own = self.n - self.me
-        if identity == own:
+        own_identity = self.n - self.me
+        if identity == own_identity:
             self.leader, self.takes_part = self.me, True
             self.cancel_timer("stand")
-        elif identity > own or not self.takes_part:
-            self.forward(max(identity, own))
+        elif identity > own_identity or not self.takes_part:
+            self.forward(max(identity, own_identity))
 
     def forward(self, identity):
         self.leader, self.takes_part = None, True

@@ -20,7 +20,7 @@ def sleep(seconds):
 
 
 def thread(target, args, daemon):
-    """The callback of a new leader returns at once, so it needs no thread."""
+    """Replace ``threading.Thread``. A new leader's callback returns at once, so it needs no thread."""
     return SimpleNamespace(start=lambda: target(*args))
 
 
@@ -50,11 +50,11 @@ class Lock:
         self.actor, self.identity, self.version = actor, str(actor.me), 0
 
     def get(self, name, namespace):
-        code, *found = block_on(self.actor.request(self.actor.server, "get"))
+        code, *payload = block_on(self.actor.request(self.actor.server, "get"))
         if code != 200:
             return False, SimpleNamespace(body=f'{{"code": {code}}}', reason=code)
-        self.version = found[0]
-        return True, LeaderElectionRecord(*found[1])
+        self.version = payload[0]
+        return True, LeaderElectionRecord(*payload[1])
 
     def update(self, name, namespace, election_record):
         request = self.version, tuple(vars(election_record).values())

@@ -23,7 +23,7 @@ class Wire(Transport):
 
 
 class File:
-    """Stands in for both files of the library's FileJournal."""
+    """A fake for both files of the library's FileJournal."""
 
     def __init__(self, name, defaultContent=b""):
         running().disk.setdefault(name, defaultContent)
@@ -81,6 +81,6 @@ class Member(Actor):
         return self.term <= self.terms
 
     def state(self):
-        """Points in time do not matter, since all have passed at the next tick; nor does what never changes."""
+        """Return the library's state without constants and timestamps, which have all passed by the next tick."""
         unread = ("Time", "Deadline", "numOneSecondDumps", "conf", "transport", "properies", "serializer")
         return {name: value for name, value in vars(self.raft).items() if not name.endswith(unread)}

@@ -82,7 +82,7 @@ class HirschbergSinclair(BothWays, Election):
 
     @receive(net)
     def on_message(self, i: int, sender: int, message: Record) -> None:
-        """Answers go back to whom they are for; a probe goes on until it has gone far enough or finds a larger one."""
+        """Replies return to their candidate; a probe continues until its range ends or it meets a larger identity."""
         if message.kind == Kind.PROBE:
             self.on_probe(i, sender, message)
         elif message.kind == Kind.ELECTED:

@@ -230,7 +230,7 @@ class Invitation(Election):
 
     @invariant
     def members_are_known(self) -> bool:
-        """Whoever is normal in a group is counted by its coordinator, as long as that one is in this group itself."""
+        """A coordinator lists every node that is normal in its group, as long as it is in that group itself."""
         return all(
             i == j
             or not self.is_alive(j)

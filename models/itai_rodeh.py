@@ -97,7 +97,7 @@ class ItaiRodeh(Election):
 
     @receive(net)
     def on_token(self, i: int, sender: int, token: Record) -> None:
-        """A number arrives; who has yet to draw lets it wait."""
+        """A number arrives; it waits if the node has not chosen its own yet."""
         when(self.status[i] != Status.DRAWING)
         if self.status[i] == Status.ACTIVE:
             if token.hops == self.n:

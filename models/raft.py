@@ -139,7 +139,7 @@ class Raft(Election):
 
     @initial
     def began_well(self) -> bool:
-        """Whoever leads at first was elected rightly."""
+        """An initial leader has all committed entries."""
         return self.leader_completeness()
 
     # Rules.

@@ -123,7 +123,7 @@ class Sentinel(Election):
 
     @rule(k=Server, by=None)
     def wake_up(self, k: int) -> None:
-        """A server goes on, as what it was."""
+        """A paused server resumes in its old role."""
         when(self.naps_now[k])
         self.naps_now[k] = False
 

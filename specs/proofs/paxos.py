@@ -46,7 +46,7 @@ class Proof(Paxos):
 
     @lemma
     def own_ballot(self) -> bool:
-        """Who leads or wants to has promised nothing to others; nobody votes in a ballot before its proposer leads."""
+        """A proposer has promised its own ballot, and no node votes in a ballot before its proposer leads."""
         return all(
             i in self.Proposer
             and self.promised[i] == i
@@ -61,7 +61,7 @@ class Proof(Paxos):
 
     @lemma
     def requests(self) -> bool:
-        """Who asks for votes has voted so itself."""
+        """A proposer that requests a vote has cast that vote itself."""
         return all(
             message.value is not None and i in self.Proposer and self.has_voted(i, message.round, i, message.value)
             for i in self.Node
@@ -72,7 +72,7 @@ class Proof(Paxos):
 
     @lemma
     def answers_to_requests(self) -> bool:
-        """Who says that it has voted has voted like the proposer, which leads since then."""
+        """A node that sends ACCEPTED has cast the same vote as the proposer, which has left the prepare phase."""
         return all(
             i in self.Proposer
             and not self.is_above(message.round, i, i)
@@ -86,7 +86,7 @@ class Proof(Paxos):
 
     @lemma
     def counted_votes(self) -> bool:
-        """Whoever a leader counts has voted like it."""
+        """Every node that a leader counts has cast the same vote as the leader."""
         return all(
             self.vote[i] in ever(self.vote[j])
             for i in self.Node

@@ -48,7 +48,7 @@ class Proof(Raft):
 
     @lemma
     def answers_are_votes(self) -> bool:
-        """Who grants a vote has voted so."""
+        """A node that grants a vote has cast that vote."""
         return all(
             self.has_voted(j, message.term, i)
             for i in self.Node
@@ -59,7 +59,7 @@ class Proof(Raft):
 
     @lemma
     def candidates_count_votes(self) -> bool:
-        """Whoever a candidate counts has voted for it."""
+        """Every node that a candidate counts has voted for it."""
         return all(
             self.has_voted(j, self.term[i], i)
             for i in self.Node
