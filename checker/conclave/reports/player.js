@@ -1,5 +1,5 @@
 "use strict";
-/* The player of a run: keys, clicks and a slider choose a step; the panel beside the diagram tells its state. */
+/* The run player: keys, clicks and a slider select a step, and the panel beside the diagram shows its state. */
 
 function make(name, className, text) {
   const made = document.createElement(name);
@@ -73,7 +73,7 @@ class Player {
     if (fold) fold.addEventListener("change", () => this.fold(fold.checked));
   }
 
-  /* The picture in view: the whole run, or the one in which steps are folded. */
+  /* The visible diagram: the whole run, or the version with folded steps. */
   get picture() {
     const all = [...this.diagram.querySelectorAll(".lanes")];
     return all.find((one) => one.getClientRects().length) || all[0];
@@ -85,7 +85,7 @@ class Player {
     this.mark(true);
   }
 
-  /* The diagram in view as a file that stands alone. */
+  /* Return the visible diagram as a standalone file. */
   standing() {
     const body = this.picture.cloneNode(true), head = this.picture.previousElementSibling.cloneNode(true);
     for (const one of body.querySelectorAll(".chosen")) one.classList.remove("chosen");
@@ -155,7 +155,7 @@ class Player {
     if (scroll) this.reveal();
   }
 
-  /* Scroll the diagram, and nothing else, until the chosen step is in view with its neighbors. */
+  /* Scroll only the diagram, until the selected step and its neighbors are visible. */
   reveal() {
     const frame = this.diagram.getBoundingClientRect();
     const box = this.picture.querySelector(".box.chosen");
@@ -167,7 +167,7 @@ class Player {
     const row = this.picture.querySelector(".row.chosen rect").getBoundingClientRect();
     const head = frame.top + this.picture.previousElementSibling.getBoundingClientRect().height;
     const rest = this.step === this.end ? 100 : 50;
-    /* The diagram may reach below the window, whose lower edge the controls take on a phone. */
+    /* The diagram may extend below the window, and on a phone the controls cover the window's lower edge. */
     const seen = innerHeight - (innerWidth <= 820 ? 60 : 0);
     const floor = frame.top + 250 < seen ? Math.min(frame.bottom, seen) : frame.bottom;
     if (row.top - 50 < head) this.diagram.scrollTop -= head - row.top + 50;
@@ -213,7 +213,7 @@ class Player {
     return parts;
   }
 
-  /* A column for each node; where there are many nodes, a line for each of them. Below, what has other columns. */
+  /* Build the state table: a column per node, or a row per node if there are many. Other tables follow below. */
   stateTable() {
     const { columns, rows } = this.data.table;
     const now = this.cells(this.step), before = this.step ? this.cells(this.step - 1) : now;
@@ -282,7 +282,7 @@ class Player {
     return messages.length ? [title, list] : [title, make("p", "muted", "nothing")];
   }
 
-  /* The rule whole, and what it called, folded. */
+  /* Show the source of the rule in full, and the methods that it called folded. */
   source(step) {
     const parts = step.source.map(([number, ran], k) => {
       const method = this.data.methods[number];

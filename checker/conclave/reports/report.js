@@ -1,10 +1,10 @@
 "use strict";
-/* A report: one piece of evidence in view at a time, and the chosen step in the address. */
+/* The report page: shows one piece of evidence at a time, and keeps the selected step in the URL. */
 
 const players = new Map();
 let current = null;
 
-/* What is packed is built when it is first seen. A bundle holds what several sections say. */
+/* Packed sections are built when first shown. A bundle holds the content of several sections. */
 const bundles = new Map();
 
 async function textOf(id) {
@@ -38,7 +38,7 @@ function playerOf(section) {
   return players.get(section.id);
 }
 
-/* The way out of a run: the page that explores the model, at the step in view, or the command that does. */
+/* Add a link to the page that explores the model from the current step, or the command that opens that page. */
 function addExit(player, { page, initial, steps, command }) {
   const place = make("p", "exit");
   if (page) {
@@ -69,7 +69,7 @@ function note(id, step) {
   try {
     history.replaceState(null, "", `#${id}:${step}`);
   } catch (refused) {
-    /* Some viewers of attachments allow no change of the address. */
+    /* Some attachment viewers forbid changing the URL. */
   }
 }
 

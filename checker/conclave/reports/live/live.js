@@ -1,5 +1,5 @@
 "use strict";
-/* The live page: a run that grows by a step at a time, kept in the address; what can happen next; searches. */
+/* The live page: a run that grows step by step and is kept in the URL, the enabled steps, and searches. */
 
 const live = {
   initial: 0,
@@ -11,7 +11,7 @@ const live = {
   possible: [],
 };
 
-/* A line above the run, which says what came of a search, or in red what went wrong. */
+/* Show a status line above the run: the result of a search or, in red, an error. */
 function say(words, isProblem) {
   const place = document.querySelector(".said");
   place.textContent = words || "";
@@ -20,7 +20,7 @@ function say(words, isProblem) {
 }
 const complain = (words) => say(words, true);
 
-/* The position in the address: the initial state, the steps, and which of them is shown. */
+/* Encode the position for the URL: the initial state, the steps, and the selected step. */
 function written() {
   return `#${live.at}/${live.initial}/${live.steps.map(encodeURIComponent).join("/")}`;
 }
@@ -38,13 +38,13 @@ function note(isNewRun) {
     if (isNewRun) history.pushState(null, "", written());
     else history.replaceState(null, "", written());
   } catch (refused) {
-    /* In a notebook the page has no address that could change. */
+    /* In a notebook, the page has no URL to change. */
   }
 }
 
 async function goTo(initial, steps, at) {
   const ticket = ++live.asked;
-  /* What live.css leaves for the diagram: all on a phone, else what is left by the steps, and by the panel if that is beside it. */
+  /* The width that live.css keeps from the diagram: none on a phone, else the step list and any panel beside it. */
   const beside = innerWidth > 1150 ? 680 : innerWidth > 820 ? 360 : 2;
   const answer = await askModel("run", { initial, steps, room: document.querySelector(".live").clientWidth - beside });
   if (ticket !== live.asked) return;
@@ -183,7 +183,7 @@ function buildTools(about) {
     const name = select(about.predicates, "predicate");
     const value = select(["true", "false"], "value");
     name.className = "wanted-predicate";
-    value.value = "1"; // properties come first, and one looks for what violates them
+    value.value = "1"; // properties come first, and users search for their violations
     const go = () => {
       const is = value.value === "0";
       search({ what: "predicate", name: about.predicates[name.value], value: is }, `"${about.predicates[name.value]}" ${is ? "true" : "false"}`);
@@ -211,7 +211,7 @@ function back() {
   goTo(live.initial, live.steps.slice(0, live.at - 1), live.at - 1);
 }
 
-/* The verdict on each property; a click on one that is violated shows the run. */
+/* Show the verdict on each property. Clicking a violated one shows its counterexample. */
 async function check(seconds) {
   const place = document.querySelector(".chips");
   place.replaceChildren(make("span", "muted", "checking all properties …"));

@@ -1,5 +1,5 @@
 "use strict";
-/* The answer, or { problem }; failed: the server said nothing that makes sense. */
+/* Return the server's response, or { problem }. `failed` means that there was no valid response. */
 async function askModel(question, data) {
   try {
     const answer = await fetch(question, { method: "POST", headers: { "Content-Type": "application/json" }, body: JSON.stringify(data) });

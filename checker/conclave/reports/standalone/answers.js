@@ -1,4 +1,4 @@
-/* What the page asks, answered here: the same questions and answers as conclave/live/session.py has for the server. */
+/* Handles the page's requests in the browser, with the protocol that conclave/reports/live/session.py implements for the server. */
 function told(step) {
   const { one, rule, state, after, taken } = step, sent = SENT[step.k] ? SENT[step.k](state) : [];
   step.sent = sent.map(([net, source, target, packed, arrives]) => {
@@ -30,7 +30,7 @@ function replay({ initial, steps }) {
   });
   return run;
 }
-/* What a run comes to by its last step: a model error, a violation, or a state that it was in before. */
+/* Return how a run ends: in a model error, a violation, or a repeated state. */
 function endingOf(run) {
   const first = loopStart(run) + 1, last = run.steps.length, wrong = violatedIn(run.states[run.states.length - 1]);
   if (run.fault) return "✗ model error";
@@ -51,7 +51,7 @@ function tableOf({ states, bases }) {
     }),
   };
 }
-/* Whether a property is asked in a state: agreement, for example, only where nothing but faults can happen. */
+/* Whether a property applies in a state. Agreement, for example, applies only in quiescent states. */
 const spare = Row.from(about.initial[0], () => 0);
 function isAsked(scope, state) {
   if (scope === "always") return true;
@@ -100,7 +100,7 @@ const questions = {
   },
   check({ seconds }) { return ask("check", { ms: 1000 * seconds }); },
 };
-/* In the worker: the nearest state in which something is so, and all properties of all states. */
+/* The worker's tasks: find the nearest state that satisfies a condition, and check all properties in all states. */
 const work = {
   search({ what, ms, from, name: title, value, place, text }) {
     questions.start();
@@ -138,7 +138,7 @@ const work = {
   },
 };
 const goOn = (search, ms, wanted, atRest) => search.run(performance.now() + ms, 5e6, wanted, atRest);
-/* Long work has workers of its own, so that a step can be taken meanwhile. */
+/* Long tasks run in their own workers, so that the user can take steps meanwhile. */
 let asked = 0;
 const workers = {}, waiting = new Map();
 function ask(question, data, name = question) {

@@ -1,11 +1,11 @@
-/* A run as its diagram shows it, before anything is drawn: arrows, and who leads, is down, paused or cut off. */
+/* The content of a run's diagram, before layout: arrows, and which nodes lead or are down, paused or partitioned. */
 const party = (lane) => about.parties[lane];
 const answers = (view, lane, state) => view[lane] ? view[lane](state) : undefined;
 const leads = (lane, state) => answers(is_leader, lane, state) === 1 && answers(is_alive, lane, state) !== 0;
 const isDown = (lane, state) => answers(is_up, lane, state) === 0;
 const isPaused = (lane, state) => answers(is_paused, lane, state) === 1 && !isDown(lane, state);
 
-/* What became of each message: { net, from, to, text, sent, end, fate, doubled }. Links are followed by how much they hold. */
+/* Return the fate of each message: { net, from, to, text, sent, end, fate, doubled }. Links are tracked by their length. */
 function arrowsOf(run) {
   const made = [], links = new Map();
   const link = (one) => {
@@ -54,7 +54,7 @@ function titleOf(one) {
   const ended = { received: `received in step ${one.end}`, lost: `lost in step ${one.end}`, dropped: `dropped in step ${one.end}`, vanished: "lost, because its target cannot be reached", underway: "still on its way at the end" }[one.fate];
   return `${one.text}: ${party(one.from)[0]} to ${party(one.to)[0]}, ${one.sent ? `sent in step ${one.sent}` : "on its way from the beginning"}${one.doubled ? `, duplicated in step ${one.doubled}` : ""}, ${ended}`;
 }
-/* From when to when something is said of the states: [what, first, last]; nothing is said by "" and undefined. */
+/* Return the maximal spans [label, first, last] of states with the same label. "" and undefined mean no label. */
 function spansOf(run, say) {
   const spans = [];
   run.states.forEach((state, k) => {
@@ -64,10 +64,10 @@ function spansOf(run, say) {
   });
   return spans;
 }
-/* The same for each lane: [lane, first, last]. */
+/* Return the spans [lane, first, last] in which a predicate holds, for each lane. */
 const laneSpans = (run, holds) => about.parties.flatMap((_, lane) => spansOf(run, (state) => holds(lane, state)).map(([, first, last]) => [lane, first, last]));
 
-/* Who is cut off from whom: "0 | 1, 2" for a network in parts, "0–2" and "0→2" for single links. */
+/* Describe the network faults: "0 | 1, 2" for a partition, "0–2" and "0→2" for single links. */
 function cutWords(state) {
   const count = about.parties.length, name = (lane) => party(lane)[1];
   const gets = (from, to) => answers(reaches, from * count + to, state) !== 0;
@@ -85,7 +85,7 @@ function cutWords(state) {
   return pairs.filter(([, , there, back]) => !there || !back).map(([i, j, there, back]) =>
     there ? `${name(j)}→${name(i)}` : back ? `${name(i)}→${name(j)}` : `${name(i)}–${name(j)}`).join(", ");
 }
-/* The earlier state that the run is back in, by its number; undefined for none. */
+/* Return the index of the earlier state that the run has returned to, or undefined. */
 function loopStart({ states, fault }) {
   const last = states[states.length - 1];
   const found = fault ? -1 : states.findIndex((state, k) => k < states.length - 1 && state.every((value, at) => value === last[at]));

@@ -1,9 +1,9 @@
-/* Where everything stands in a diagram, as reports/sequence/layout.py has it: lanes shrink to the room there is, rows grow until
-   all words fit. Here it is done again, since no Python has seen the runs that people click together. */
+/* Diagram layout, as in reports/sequence/layout.py: lanes shrink to the available width, and rows grow until all labels fit.
+   It is repeated here because runs that users build in the browser never reach Python. */
 const SIZES = { gutter: 58, row: 44, top: 30, box: 26, dot: 13, tail: 30, foot: 34, band: 14, boxLetter: 7.3, sign: 16 };
 const short = (text, most) => text.length <= most ? text : `${text.slice(0, Math.max(most - 1, 1))}…`;
 const boxWords = (step) => [step.rule.name, step.one.v.filter((_, k) => step.taken ? k > 1 : k !== step.one.about).join(", ")].filter((text) => text).join(" ");
-/* The lanes that are drawn: all, or where there is no room those to whom something happens. */
+/* Return the lanes to draw: all of them or, if space is short, only those with events. */
 function lanesOf(run, arrows, spans, room) {
   const all = about.parties.map((_, lane) => lane), busy = new Set(spans.map(([lane]) => lane));
   for (const step of run.steps) busy.add(step.one.lane);
@@ -30,7 +30,7 @@ function layoutOf(run, arrows, room) {
     for (const number of layout.crowded) heights[number] += LINE;
   }
 }
-/* Everything in rows of such heights; `crowded` are the steps in whose rows there is no place for all words. */
+/* Lay out the diagram with the given row heights. `crowded` lists the steps whose labels do not fit their rows. */
 function arranged(flow, heights, mayHide) {
   const { run, arrows, leading, down, lanes, spacing, cutX } = flow, { gutter, dot, tail } = SIZES;
   const tops = [0], crowded = new Set(), width = spacing - 10;
@@ -63,7 +63,7 @@ function arranged(flow, heights, mayHide) {
     doublings.push({ point, number: one.doubled, label: ground.place(near, mayHide) });
   }
   const words = (one) => one.fate === "lost" ? `lost: ${one.text}` : one.text, furthest = new Map();
-  for (const line of lines.filter((one) => one.arrows[0].fate === "vanished")) {  // of those that say the same, one has words
+  for (const line of lines.filter((one) => one.arrows[0].fate === "vanished")) {  // only one of several identical arrows gets a label
     const [one] = line.arrows, key = `${one.sent} ${side(one)} ${one.text}`, far = Math.abs(x(one.to) - x(one.from));
     if (far > (furthest.get(key) || [0])[0]) furthest.set(key, [far, line]);
   }
@@ -85,7 +85,7 @@ function arranged(flow, heights, mayHide) {
   }
   return { ...flow, tops, bottom, x, y, extent, boxes, lines, across, doublings, crowded };
 
-  /* The box of a step on its lane. A message from another lane may need the place of its words; then it is a dot. */
+  /* Return the box of a step on its lane. It shrinks to a dot if a message from another lane needs the space. */
   function boxOf(step, number) {
     const lane = about.parties.length ? step.one.lane ?? null : 0;
     if (step.rule.action !== "method" || lane === null) return null;
@@ -100,7 +100,7 @@ function arranged(flow, heights, mayHide) {
     const high = words.length ? SIZES.box + 11 * (words.length - 1) : dot, at = [x(lane), y(number)];
     return { lane, sign, words, at, number, step, area: [at[0] - wide / 2, at[1] - high / 2, at[0] + wide / 2, at[1] + high / 2] };
   }
-  /* From the lower edge of the box that sent a message to the box that takes it; one that is lost ends on the way. */
+  /* Return an arrow's path, from the bottom of the sending box to the receiving box. A lost message ends on the way. */
   function pathOf(one) {
     const to = side(one), into = boxes[one.end - 1], half = into && into.lane === one.to ? (into.area[2] - into.area[0]) / 2 : dot / 2;
     const box = boxes[one.sent - 1], own = box && box.lane === one.from, target = x(one.to), at = y(one.end);
@@ -114,7 +114,7 @@ function arranged(flow, heights, mayHide) {
       || [target - to * half, at - (into && into.words.length ? 6 : 0)];
     return route(start, end, boxes.filter((other) => other && other !== box && other !== into).map((other) => other.area));
   }
-  /* Where a message is when it is doubled: on its arrow, or half-way where that has none. */
+  /* Return the point at which a message is duplicated: on its arrow, or halfway if the arrow has no such point. */
   function doubledAt(one) {
     const at = y(one.doubled), line = lines.find((other) => other.arrows[0] === one.of), path = line ? line.path : [];
     for (let k = 1; k < path.length; k++) {
@@ -137,7 +137,7 @@ function arranged(flow, heights, mayHide) {
   }
 }
 const frame = ([x1, y1], [x2, y2]) => [Math.min(x1, x2), Math.min(y1, y2), Math.max(x1, x2), Math.max(y1, y2)];
-/* Short lines that leave a step: to the side, first to that of the target, and further and further down. */
+/* Return candidate stubs that leave a step: sideways, toward the target first, then further and further down. */
 function stubsOf([left, top, right, bottom], to) {
   const inside = Math.max(0, Math.min((right - left - SIZES.band) / 2 - 1, 10));
   return [[0, 14], [12, 14], [12, 4], [24, 14], [24, 4], [36, 14], [36, 4]].flatMap(([down, aside]) => [to, -to].map((side) => {
@@ -145,7 +145,7 @@ function stubsOf([left, top, right, bottom], to) {
     return [start, [start[0] + side * aside, start[1] + down]];
   }));
 }
-/* What is on its way to whom: "to 0, 2: VOTE, term=1"; then, for want of room, only to whom. */
+/* Describe the messages in transit: in full ("to 0, 2: VOTE, term=1"), and by recipients only in case space is short. */
 function openWords(arrows) {
   const told = new Map();
   for (const one of arrows) told.set(one.text, [...told.get(one.text) || [], party(one.to)[1]]);

@@ -1,4 +1,4 @@
-/* Where arrows and words go: around the boxes of steps, and on nothing else. A point is [x, y], an area [left, top, right, bottom]. */
+/* Placement of arrows and labels around the step boxes, without overlap. A point is [x, y], an area [left, top, right, bottom]. */
 const LETTER = 6.7, LINE = 13;
 const grown = ([left, top, right, bottom], by) => [left - by, top - by, right + by, bottom + by];
 const around = ([x, y], by) => [x - by, y - by, x + by, y + by];
@@ -14,7 +14,7 @@ function isCrossed([left, top, right, bottom], [x1, y1], [x2, y2]) {
   }
   return first < last;
 }
-/* The points of a line around the boxes in its way; a straight line where that takes too many turns. */
+/* Return the points of a line that avoids the boxes, or a straight line if that takes too many bends. */
 function route(start, end, boxes) {
   const way = (from, to, most) => {
     const hit = boxes.filter((box) => isCrossed(box, from, to));
@@ -33,7 +33,7 @@ function route(start, end, boxes) {
   }
   return [...kept, end];
 }
-/* Words in lines of at most so many letters, and no word is cut. */
+/* Wrap text into lines of at most `most` characters, without splitting words. */
 function wrapped(text, most) {
   const lines = [""];
   for (const word of text.split(" ")) {
@@ -47,15 +47,15 @@ function label(lines, x, y, anchor = "start") {
   const width = Math.max(...lines.map((line) => line.length)) * LETTER, left = x - { start: 0, middle: width / 2, end: width }[anchor];
   return { lines, x, y, anchor, area: [left, y - 9, left + width, y + (lines.length - 1) * LINE + 2] };
 }
-/* The words in one line, and in several that are no wider, or half as wide. */
+/* Return the layouts of a text: on one line, wrapped to `width`, and wrapped to half of it. */
 function forms(text, width) {
   const several = [width, width / 2].map((one) => wrapped(text, Math.floor(one / LETTER))).filter((lines) => lines.length > 1 && lines.length < 5);
   return [[text], ...several];
 }
-/* Labels beside an area, to the right (1) or to the left (-1). */
+/* Return candidate labels beside an area, to the right (1) or to the left (-1). */
 const beside = ([left, top, right, bottom], text, width, side) => forms(text, width).map((lines) =>
   label(lines, side > 0 ? right + 4 : left - 4, (top + bottom) / 2 + 4, side > 0 ? "start" : "end"));
-/* Labels along a line, from its tip back, below it and above. */
+/* Yield candidate labels along a line, starting from its tip, below and above it. */
 function* along(path, text, width) {
   for (const lines of forms(text, width)) {
     for (let k = path.length - 1; k > 0; k--) {
@@ -70,12 +70,12 @@ function* along(path, text, width) {
     }
   }
 }
-/* What is taken of a drawing. */
+/* The occupied parts of a drawing. */
 class Ground {
   constructor(within, lanes) { Object.assign(this, { within, lanes, areas: [], lines: [] }); }
   draw(path) { for (let k = 1; k < path.length; k++) this.lines.push([path[k - 1], path[k]]); }
   isFree(area, mayHide) { return !this.areas.some((one) => overlap(one, area)) && (mayHide || !this.lines.some((line) => isCrossed(area, ...line))); }
-  /* The first label that has room, preferably one that covers no lane. Where all else fails, it may interrupt an arrow. */
+  /* Place the first label that fits, preferably one that covers no lane. As a last resort, it may cover an arrow. */
   place(labels, mayHide) {
     const [left, top, right, bottom] = this.within, rest = [], room = (one) => grown(one.area, 2.5);
     let found;
