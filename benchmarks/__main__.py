@@ -41,31 +41,25 @@ def main() -> int:
             print(f"{checker.name} is left out: {checker.missing()} is not installed", file=sys.stderr)
         else:
             checkers.append(checker)
-    lines = [
-        benchmark
-        for benchmark in LINES
-        if args.only in benchmark.name and (not args.guard or benchmark.name in RECORDED)
-    ]
+    cases = [case for case in LINES if args.only in case.name and (not args.guard or case.name in RECORDED)]
     try:
         for conclave in (conclave for conclave in conclaves if conclave in checkers):
             conclave.ask(WARM_UP)
         print(f"{page.machine()}. {'; '.join(dict.fromkeys(checker.version() for checker in checkers))}.\n")
         print(page.head("model", *(checker.name for checker in checkers)), flush=True)
         results = []
-        for benchmark in lines:
-            results.append(_measure(benchmark, checkers, args.repeat))
-            print(page.row(benchmark.name, *(_times(checker.name, results[-1]) for checker in checkers)), flush=True)
+        for case in cases:
+            results.append(_measure(case, checkers, args.repeat))
+            print(page.row(case.name, *(_times(checker.name, results[-1]) for checker in checkers)), flush=True)
     except Failed as failure:
         print(failure, file=sys.stderr)
         return 1
     print("\n" + page.head("model", "states", "transitions", "states, SPIN reduced", "memory, Conclave", "SPIN"))
-    for benchmark, result in zip(lines, results, strict=True):
+    for case, result in zip(cases, results, strict=True):
         reduced = page.count(result["SPIN reduced"].states) if "SPIN reduced" in result else "–"
         memory = [page.megabytes(result[name].memory) if name in result else "–" for name in ("Conclave", "SPIN")]
-        print(
-            page.row(benchmark.name, page.count(benchmark.states), page.count(benchmark.transitions), reduced, *memory)
-        )
-    return 1 if args.guard and any(map(_is_slow, lines, results)) else 0
+        print(page.row(case.name, page.count(case.states), page.count(case.transitions), reduced, *memory))
+    return 1 if args.guard and any(map(_is_slow, cases, results)) else 0
 
 
 def _arguments() -> argparse.Namespace:
@@ -84,18 +78,18 @@ def _arguments() -> argparse.Namespace:
     args = parser.parse_args()
     if args.repeat < 1:
         parser.error("--repeat must be at least 1")
-    if not any(args.only in benchmark.name for benchmark in LINES):
-        parser.error(f"--only {args.only}: the models are {'; '.join(benchmark.name for benchmark in LINES)}")
+    if not any(args.only in case.name for case in LINES):
+        parser.error(f"--only {args.only}: the models are {'; '.join(case.name for case in LINES)}")
     return args
 
 
-def _measure(benchmark: Line, checkers: Sequence[Checker], rounds: int) -> Results:
+def _measure(case: Line, checkers: Sequence[Checker], rounds: int) -> Results:
     samples: dict[str, list[Measured]] = {}
     for _ in range(rounds):
         for checker in checkers:
             if sum(sample.seconds for sample in samples.get(checker.name, ())) < ENOUGH:
                 with tempfile.TemporaryDirectory() as directory:
-                    if (measured := checker.check(benchmark, Path(directory))) is not None:
+                    if (measured := checker.check(case, Path(directory))) is not None:
                         samples.setdefault(checker.name, []).append(measured)
     return {name: _median(values) for name, values in samples.items()}
 
@@ -116,15 +110,15 @@ def _times(name: str, results: Results) -> str:
     return f"{page.seconds(measured.seconds)}, {ratios[0]}x ({ratios[1]}x)"
 
 
-def _is_slow(benchmark: Line, results: Results) -> bool:
+def _is_slow(case: Line, results: Results) -> bool:
     if "SPIN" not in results:
         return False
     if os.getloadavg()[0] > 1.5 * (os.cpu_count() or 1):
         print("the machine is too busy to tell how fast this is", file=sys.stderr)
         return False
-    ratio, recorded = results["SPIN"].busy / results["Conclave"].busy, RECORDED[benchmark.name]
+    ratio, recorded = results["SPIN"].busy / results["Conclave"].busy, RECORDED[case.name]
     if ratio < recorded / 2:
-        print(f"{benchmark.name}: SPIN takes {ratio:.1f} times as long, not {recorded} as recorded", file=sys.stderr)
+        print(f"{case.name}: SPIN takes {ratio:.1f} times as long, not {recorded} as recorded", file=sys.stderr)
     return ratio < recorded / 2
 
 

@@ -47,7 +47,6 @@ class Patroni(Election):
         self.writes[i] = True
 
     def renews(self) -> bool:
-        """Whether the owner renews its lock."""
         return any(self.lock == i and self.acts(i) for i in self.Node)
 
     @rule(i=Election.Node)

@@ -215,11 +215,9 @@ class Paxos(Election):
         return round == self.round[i] and self.promised[i] == proposer
 
     def is_later(self, vote: Record, other: Record | None) -> bool:
-        """Whether a vote is from a higher ballot than another."""
         return other is None or self.is_before(other.round, other.node, vote.round, vote.node)
 
     def is_before(self, round: int, proposer: int, other_round: int, other: int) -> bool:
-        """Whether a ballot is lower than another."""
         return round < other_round or (round == other_round and proposer < other)
 
     def broadcast(self, i: int, kind: Kind, value: int | None) -> None:

@@ -85,7 +85,6 @@ class Peterson(Identities, Election):
         self.pass_on(i, number)
 
     def pass_on(self, i: int, message: int) -> None:
-        """Send a message to the successor."""
         self.net.send(i, (i + 1) % self.n, message)
 
     @receive(net)

@@ -205,7 +205,6 @@ class RaftLog(Election):
         del self.log[j][k:]
 
     def copy(self, i: int, j: int, k: int) -> None:
-        """Append entry k of ``i`` to the log of ``j``."""
         self.log[j].append(self.log[i][k])
 
     def commit(self, i: int) -> None:
@@ -236,7 +235,6 @@ class RaftLog(Election):
         }
 
     def begins_as_committed(self, j: int) -> bool:
-        """Whether a node has the oldest committed entry."""
         return len(self.log[j]) > 0 and self.log[j][0] == self.committed[0]
 
     def drop_first(self, j: int) -> None:

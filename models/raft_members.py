@@ -103,7 +103,6 @@ class RaftMembers(RaftLog):
         self.write_entry(i, self.members_of(i))
 
     def write_entry(self, i: int, members: Set[int]) -> None:
-        """Append an entry with these members."""
         self.need_room(i)
         self.config[i].append(members)
         super().append(i)
@@ -184,7 +183,6 @@ class RaftJoint(RaftMembers):
         self.change_to(i, self.members_of(i))
 
     def may_end(self, i: int) -> bool:
-        """Whether the joint entry is committed."""
         return self.has_committed(i) and self.is_settled(i)
 
     def append(self, i: int) -> None:

@@ -94,7 +94,6 @@ class Randomized(Election):
                 self.count(i)
 
     def is_undecided(self, i: int) -> bool:
-        """Whether the node knows of no leader."""
         return self.status[i] == Status.DRAWING or self.status[i] == Status.COUNTING
 
     def count(self, i: int) -> None:

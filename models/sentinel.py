@@ -266,7 +266,6 @@ class Sentinel(Election):
         self.end(i)
 
     def follow(self, i: int, k: int) -> None:
-        """Watch another primary."""
         self.primary[i] = k
         self.is_down[i] = False
 
@@ -291,7 +290,6 @@ class Sentinel(Election):
         self.votes[i].clear()
 
     def talks(self, i: int, j: int) -> bool:
-        """Whether two sentinels can talk to each other."""
         return i != j and self.alive[j] and self.reaches(i, j) and self.reaches(j, i)
 
     def forget(self, i: int) -> None:

@@ -17,8 +17,6 @@ else:
 
 
 class Proof(Bully):
-    """The rest of the class in ``models/bully.py``."""
-
     # The lexicographic ranking function, most significant measure first.
 
     @measure(in_order=True)

@@ -17,8 +17,6 @@ else:
 
 
 class Proof(ChangRoberts):
-    """The rest of the class in ``models/chang_roberts.py``."""
-
     # The lexicographic ranking function, most significant measure first.
 
     @measure

@@ -16,8 +16,6 @@ else:
 
 
 class Proof(HirschbergSinclair):
-    """The rest of the class in ``models/hirschberg_sinclair.py``."""
-
     @lemma
     def messages_go_to_neighbors(self) -> bool:
         """Messages go from a node to one of its two neighbors."""

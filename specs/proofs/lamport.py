@@ -16,8 +16,6 @@ else:
 
 
 class Proof(Lamport):
-    """The rest of the class in ``models/lamport.py``."""
-
     @lemma
     def candidates_meet(self) -> bool:
         """Of two candidates, at least one cannot win yet, because of the other."""

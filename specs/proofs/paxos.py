@@ -16,8 +16,6 @@ else:
 
 
 class Proof(Paxos):
-    """The rest of the class in ``models/paxos.py``."""
-
     @lemma
     def votes_follow_the_proposer(self) -> bool:
         """A vote is a promise, and the proposer itself has voted like this."""
@@ -150,7 +148,6 @@ class Proof(Paxos):
         return vote is not None and vote.round == round and vote.node == proposer
 
     def has_voted(self, i: int, round: int, proposer: int, value: int) -> bool:
-        """Whether a node has ever voted for a value in a ballot."""
         return self.Vote(round=round, node=proposer, value=value) in ever(self.vote[i])
 
     def may_vote(self, i: int, round: int, proposer: int, value: int) -> bool:

@@ -17,8 +17,6 @@ else:
 
 
 class Proof(Raft):
-    """The rest of the class in ``models/raft.py``."""
-
     @lemma
     def one_vote_in_a_term(self) -> bool:
         """A node votes once in a term, and remembers its last vote."""

@@ -16,8 +16,6 @@ else:
 
 
 class Proof(Randomized):
-    """The rest of the class in ``models/randomized.py``."""
-
     def hears(self, j: int, i: int, number: int) -> bool:
         """Return whether j has received, or will receive, this number from i in its current round."""
         return self.heard[j][i] == number or any(

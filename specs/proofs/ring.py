@@ -16,8 +16,6 @@ else:
 
 
 class Proof(Ring):
-    """The rest of the class in ``models/ring.py``."""
-
     @lemma
     def nobody_is_skipped(self) -> bool:
         """The list of ELECTION has all live nodes between any node on it and the receiver.

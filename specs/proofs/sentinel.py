@@ -17,8 +17,6 @@ else:
 
 
 class Proof(Sentinel):
-    """The rest of the class in ``models/sentinel.py``."""
-
     @lemma
     def one_vote_in_an_epoch(self) -> bool:
         """A sentinel votes once in an epoch, and remembers its last vote."""

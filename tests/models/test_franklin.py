@@ -7,7 +7,7 @@ from conclave.models.franklin import Franklin
 from tests.models.verdicts import length_of_refutation, refuted
 
 
-def test_order_and_copies_do_not_matter() -> None:
+def test_reordering_and_duplication_are_harmless() -> None:
     assert not refuted(Franklin(n=4, identities=(1, 3, 2, 4), order=ANY))
     assert not refuted(Franklin(n=3, order=ANY, duplicates=1))
 

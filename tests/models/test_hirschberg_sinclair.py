@@ -7,7 +7,7 @@ from conclave.models.hirschberg_sinclair import HirschbergSinclair
 from tests.models.verdicts import length_of_refutation, refuted
 
 
-def test_order_and_copies_do_not_matter() -> None:
+def test_reordering_and_duplication_are_harmless() -> None:
     assert not refuted(HirschbergSinclair(n=3, identities=(1, 3, 2), order=ANY, duplicates=1))
 
 

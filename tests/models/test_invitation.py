@@ -29,11 +29,11 @@ def test_messages_without_faults(n: int) -> None:
         {"wrong_suspicions": 2},
     ],
 )
-def test_one_group_in_the_end(faults: dict[str, Any]) -> None:
+def test_eventually_one_group_remains(faults: dict[str, Any]) -> None:
     assert not refuted(Invitation(n=3, **faults))
 
 
-def test_who_does_not_let_others_go_first_may_invite_for_ever() -> None:
+def test_impatient_coordinators_may_invite_each_other_forever() -> None:
     assert refuted(Invitation(n=3, patient=False)) == {"assertion 4"}
 
 

@@ -42,7 +42,7 @@ def test_the_highest_number_leads_if_nobody_else_has_it(n: int, numbers: int) ->
         large({"n": 5}),
     ],
 )
-def test_only_ties_for_ever_keep_it_from_ending(given: dict[str, int]) -> None:
+def test_only_infinitely_many_ties_prevent_termination(given: dict[str, int]) -> None:
     run = run_of(ItaiRodeh(**given))
     assert {verdict.property for verdict in run.verdicts if verdict.outcome.value != "holds"} == {"termination"}
     figures = run.figures

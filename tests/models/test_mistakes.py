@@ -53,7 +53,7 @@ def test_the_right_model_holds(mistake: Any) -> None:
 
 
 @pytest.mark.parametrize("name", mistakes())
-def test_a_mistake_says_what_was_done_wrong_and_where(name: str) -> None:
+def test_a_mistake_documents_the_bug_and_its_source(name: str) -> None:
     summary, _, source = (inspect.getdoc(mistakes()[name]) or "").partition("\n\n")
     assert summary.endswith(".") and "\n" not in summary
     assert source

@@ -65,7 +65,7 @@ def test_rounds_drift_apart_by_one_at_most(order: dict[str, Any]) -> None:
 
 
 @pytest.mark.parametrize("given", [{"n": 2, "numbers": 4}, {"n": 3}, {"n": 3, "numbers": 3}, {"n": 3, "order": ANY}])
-def test_only_ties_for_ever_keep_it_from_ending(given: dict[str, Any]) -> None:
+def test_only_infinitely_many_ties_prevent_termination(given: dict[str, Any]) -> None:
     run = run_of(Randomized(**given))
     assert {verdict.property for verdict in run.verdicts if verdict.outcome.value != "holds"} == {"termination"}
     figures = run.figures
@@ -93,5 +93,5 @@ def test_what_the_assumptions_are_needed_for(given: dict[str, Any], broken: str)
     assert length_of_refutation(Randomized(**given), broken) > 0
 
 
-def test_three_round_numbers_tell_copies_where_links_keep_order() -> None:
+def test_three_round_numbers_identify_duplicates_on_fifo_links() -> None:
     assert refuted(Randomized(n=2, numbers=3, duplicates=1, rounds=3)) == {"termination"}

@@ -9,7 +9,7 @@ from tests.models.verdicts import length_of_refutation, refuted
 
 
 @pytest.mark.parametrize("stores", [1, 2, 3, 4])
-def test_somebody_leads_where_stores_cannot_be_shared_out(stores: int) -> None:
+def test_a_node_leads_if_the_stores_cannot_be_split(stores: int) -> None:
     """Two nodes can have half of the stores each if their number is even."""
     assert refuted(Redlock(n=2, stores=stores)) == (set() if stores % 2 else {"termination"})
 

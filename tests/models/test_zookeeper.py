@@ -42,11 +42,11 @@ def leaders_in_the_end(model: Zookeeper) -> set[int | None]:
         ({"n": 3, "led": True, "crashes": 1}, {1, 2}),
     ],
 )
-def test_who_wins(given: dict[str, Any], leaders: set[int]) -> None:
+def test_the_best_vote_wins(given: dict[str, Any], leaders: set[int]) -> None:
     assert leaders_in_the_end(Zookeeper(**given)) == leaders
 
 
-def test_a_server_that_comes_back_joins_on_the_word_of_a_majority() -> None:
+def test_a_restarted_server_joins_the_leader_of_a_majority() -> None:
     model = Zookeeper(n=3, led=True, crashes=1, restarts=1)
     model.crash(0)
     model.restart(0)

@@ -107,12 +107,12 @@ def violated(run: Run) -> set[str]:
     return set(run.violated)
 
 
-def test_a_majority_that_is_gone_owes_nothing() -> None:
+def test_no_leader_is_required_without_a_majority() -> None:
     assert violated(check(Alone, n=3, crashes=2)) == OWED
     assert check(Votes, n=3, crashes=2).holds
 
 
-def test_a_majority_that_is_left_owes_everything() -> None:
+def test_all_properties_apply_while_a_majority_is_up() -> None:
     assert violated(check(OnceOnly, n=3, crashes=1)) == OWED | {"no dead leader"}
 
 
@@ -120,14 +120,14 @@ def test_that_more_may_crash_excuses_no_dead_end() -> None:
     assert "no dead end" in violated(check(OnceOnly, n=3, crashes=2))
 
 
-def test_a_majority_that_comes_back_owes_an_election() -> None:
+def test_a_restored_majority_must_elect() -> None:
     assert check(Votes, n=2, crashes=1, restarts=1).holds
     assert "termination" in violated(check(Bewildered, n=2, crashes=1, restarts=1))
 
 
 @pytest.mark.parametrize("engine", ["explorer", "bmc"])
 @pytest.mark.parametrize(("of", "holds"), [(Flickering, False), (GivenUp, True)])
-def test_who_can_be_elected_again_and_again_has_to_be(of: Any, holds: bool, engine: str) -> None:
+def test_a_leader_is_required_if_electable_infinitely_often(of: Any, holds: bool, engine: str) -> None:
     verdict = check(of, n=1, properties="termination", engine=engine).verdict("termination")
     assert (verdict.outcome.value == "violated") is not holds
 
